@@ -45,7 +45,7 @@
 
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
-    <google-java-format.version>1.28.0</google-java-format.version>
+    <google-java-format.version>2.0.0</google-java-format.version>
     <!-- More than two cores need, since many tests wait for deadlines. Each fork loads and compiles the code again. -->
     <test.forks>3</test.forks>
     <!-- Saves CPU time in virtual machines. Only Linux has the option. -->
@@ -350,7 +350,7 @@
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>
-            <version>3.11.0</version>
+            <version>3.12.0</version>
             <configuration>
               <java>
                 <googleJavaFormat>

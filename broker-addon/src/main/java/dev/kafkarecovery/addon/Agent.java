@@ -28,11 +28,10 @@ public final class Agent {
    * @param settings the settings file, if any
    */
   public static void premain(@Nullable String settings) {
-    guarded(
-        () -> {
-          URL jar = Agent.class.getProtectionDomain().getCodeSource().getLocation();
-          attach(jar, settings == null ? "" : settings, /* running= */ false);
-        });
+    guarded(() -> {
+      URL jar = Agent.class.getProtectionDomain().getCodeSource().getLocation();
+      attach(jar, settings == null ? "" : settings, /* running= */ false);
+    });
   }
 
   /**
@@ -42,15 +41,14 @@ public final class Agent {
    *     jar that it loaded, so that a newer one has to be named
    */
   public static void agentmain(String argument) {
-    guarded(
-        () -> {
-          if (argument.equals(DETACH)) {
-            detach();
-          } else {
-            String[] parts = argument.split("=", 2);
-            attach(new File(parts[0]).toURI().toURL(), parts[1], /* running= */ true);
-          }
-        });
+    guarded(() -> {
+      if (argument.equals(DETACH)) {
+        detach();
+      } else {
+        String[] parts = argument.split("=", 2);
+        attach(new File(parts[0]).toURI().toURL(), parts[1], /* running= */ true);
+      }
+    });
   }
 
   /** Outside a broker it only tells its version. */

@@ -48,12 +48,11 @@ final class BrokerBeans {
         value(name).ifPresent(count -> remaining.put(key(name, "dir"), (int) count));
       }
       logDirs()
-          .forEach(
-              (dir, offline) -> {
-                if (offline) {
-                  remaining.remove(dir);
-                }
-              });
+          .forEach((dir, offline) -> {
+            if (offline) {
+              remaining.remove(dir);
+            }
+          });
     }
     return remaining;
   }

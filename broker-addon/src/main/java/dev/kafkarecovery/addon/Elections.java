@@ -136,9 +136,8 @@ final class Elections {
               .setTopic(topic.name())
               .setPartitionResult(
                   topic.partitions().stream()
-                      .map(
-                          partition ->
-                              results.apply(topic.name(), partition).setPartitionId(partition))
+                      .map(partition ->
+                          results.apply(topic.name(), partition).setPartitionId(partition))
                       .toList()));
     }
     return new ElectLeadersResponseData().setReplicaElectionResults(topics);

@@ -80,14 +80,13 @@ final class LogRecovery {
     Map<String, Integer> remaining = beans.remainingLogs();
     Set<String> loaded = remaining.isEmpty() ? Set.of() : beans.loadedLogs();
     List<Dir> dirs = new ArrayList<>();
-    offline.forEach(
-        (path, failed) -> {
-          Integer logs = remaining.get(path);
-          dirs.add(
-              logs == null
-                  ? new Dir(path, failed, UNKNOWN, UNKNOWN, UNKNOWN, UNKNOWN, List.of())
-                  : loading(path, logs, loaded));
-        });
+    offline.forEach((path, failed) -> {
+      Integer logs = remaining.get(path);
+      dirs.add(
+          logs == null
+              ? new Dir(path, failed, UNKNOWN, UNKNOWN, UNKNOWN, UNKNOWN, List.of())
+              : loading(path, logs, loaded));
+    });
     return new DescribeLogRecovery.Response(
         0,
         (short) 0,

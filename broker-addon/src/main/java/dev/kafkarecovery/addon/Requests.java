@@ -126,25 +126,23 @@ final class Requests {
       Consumer<Optional<ByteBuffer>> reply,
       int id,
       Supplier<Consumer<Writable>> answer) {
-    thread.execute(
-        () -> {
-          Optional<ByteBuffer> bytes = Optional.empty();
-          try {
-            Consumer<Writable> body = answer.get();
-            bytes =
-                Optional.of(
-                    write(
-                        out -> {
-                          out.writeInt(id);
-                          // Flexible versions have tagged fields behind it, here none.
-                          out.writeUnsignedVarint(0);
-                          body.accept(out);
-                        }));
-          } catch (RuntimeException | OutOfMemoryError e) {
-            BrokerLog.say("a request failed: " + e);
-          }
-          reply.accept(bytes);
-        });
+    thread.execute(() -> {
+      Optional<ByteBuffer> bytes = Optional.empty();
+      try {
+        Consumer<Writable> body = answer.get();
+        bytes =
+            Optional.of(
+                write(out -> {
+                  out.writeInt(id);
+                  // Flexible versions have tagged fields behind it, here none.
+                  out.writeUnsignedVarint(0);
+                  body.accept(out);
+                }));
+      } catch (RuntimeException | OutOfMemoryError e) {
+        BrokerLog.say("a request failed: " + e);
+      }
+      reply.accept(bytes);
+    });
   }
 
   private static ByteBuffer write(Consumer<Writable> answer) {
@@ -159,11 +157,10 @@ final class Requests {
     ApiVersionsResponseData data =
         apiVersions().setErrorCode((known ? Errors.NONE : Errors.UNSUPPORTED_VERSION).code());
     ByteBuffer body = MessageUtil.toByteBufferAccessor(data, known ? version : 0).buffer();
-    return write(
-        out -> {
-          out.writeInt(id);
-          out.writeByteBuffer(body);
-        });
+    return write(out -> {
+      out.writeInt(id);
+      out.writeByteBuffer(body);
+    });
   }
 
   /** What is served here; those of SASL are answered by Kafka's classes. */

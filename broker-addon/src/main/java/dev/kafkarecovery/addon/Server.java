@@ -103,9 +103,8 @@ final class Server {
           cache.createCache(mechanism.mechanismName(), ScramCredential.class);
       try {
         ScramFormatter formatter = new ScramFormatter(mechanism);
-        passwords.forEach(
-            (user, password) ->
-                users.put(user, formatter.generateCredential(password, SCRAM_ITERATIONS)));
+        passwords.forEach((user, password) ->
+            users.put(user, formatter.generateCredential(password, SCRAM_ITERATIONS)));
       } catch (NoSuchAlgorithmException e) {
         throw new KafkaException("this Java has no " + mechanism.mechanismName());
       }
@@ -163,13 +162,12 @@ final class Server {
     long now = System.nanoTime();
     List<String> incomplete =
         selector.channels().stream()
-            .filter(
-                one ->
-                    !one.ready()
-                        || one.hasSend()
-                        || (one.currentReceive() != null
-                            && !one.isMuted()
-                            && one.currentReceive().bytesRead() > 0))
+            .filter(one ->
+                !one.ready()
+                    || one.hasSend()
+                    || (one.currentReceive() != null
+                        && !one.isMuted()
+                        && one.currentReceive().bytesRead() > 0))
             .map(KafkaChannel::id)
             .toList();
     incompleteSince.keySet().retainAll(Set.copyOf(incomplete));

@@ -210,11 +210,10 @@ final class LiveBrokerIT {
   private static Map<String, Map<Integer, Integer>> wanted(
       List<ExpectedPartition> partitions, ToIntFunction<ExpectedPartition> leader) {
     Map<String, Map<Integer, Integer>> wanted = new TreeMap<>();
-    partitions.forEach(
-        partition ->
-            wanted
-                .computeIfAbsent(partition.topic(), topic -> new TreeMap<>())
-                .put(partition.partition(), leader.applyAsInt(partition)));
+    partitions.forEach(partition ->
+        wanted
+            .computeIfAbsent(partition.topic(), topic -> new TreeMap<>())
+            .put(partition.partition(), leader.applyAsInt(partition)));
     return wanted;
   }
 

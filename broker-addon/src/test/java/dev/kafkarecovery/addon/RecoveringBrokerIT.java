@@ -111,18 +111,17 @@ final class RecoveringBrokerIT {
     for (PartitionState partition : snapshot.partitions()) {
       partition
           .replica(RECOVERING)
-          .ifPresent(
-              replica -> {
-                assertThat(replica.online()).isFalse();
-                Optional<ReplicaLog> log = replica.log().asOptional();
-                log.ifPresent(known -> ends.put(partition.id().toString(), known.endOffset()));
-                assertThat(
-                        log.isPresent()
-                            || replica.log().isUnknown(Reason.RECOVERING)
-                            || replica.log().isUnknown(Reason.NOT_LIVE))
-                    .as("%s", replica)
-                    .isTrue();
-              });
+          .ifPresent(replica -> {
+            assertThat(replica.online()).isFalse();
+            Optional<ReplicaLog> log = replica.log().asOptional();
+            log.ifPresent(known -> ends.put(partition.id().toString(), known.endOffset()));
+            assertThat(
+                    log.isPresent()
+                        || replica.log().isUnknown(Reason.RECOVERING)
+                        || replica.log().isUnknown(Reason.NOT_LIVE))
+                .as("%s", replica)
+                .isTrue();
+          });
     }
     return ends;
   }
@@ -132,9 +131,8 @@ final class RecoveringBrokerIT {
     Map<String, Long> truth = new HashMap<>();
     for (ExpectedPartition partition : lab.expected().partitions()) {
       lab.replicaLog(RECOVERING, partition.topic(), partition.partition())
-          .ifPresent(
-              log ->
-                  truth.put(partition.topic() + "-" + partition.partition(), log.logEndOffset()));
+          .ifPresent(log ->
+              truth.put(partition.topic() + "-" + partition.partition(), log.logEndOffset()));
     }
     assertThat(truth).hasSizeGreaterThan(20);
     return truth;

@@ -64,13 +64,13 @@ final class SecurityTest {
 
   private static String stores(String key) {
     return """
-        ssl.keystore.location=%s/%s.p12
-        ssl.keystore.password=practice
-        ssl.key.password=practice
-        ssl.truststore.location=%s/trust.p12
-        ssl.truststore.password=practice
-        ssl.endpoint.identification.algorithm=
-        """
+    ssl.keystore.location=%s/%s.p12
+    ssl.keystore.password=practice
+    ssl.key.password=practice
+    ssl.truststore.location=%s/trust.p12
+    ssl.truststore.password=practice
+    ssl.endpoint.identification.algorithm=
+    """
         .formatted(temp, key, temp);
   }
 
@@ -80,10 +80,10 @@ final class SecurityTest {
 
   private static String login(String mechanism, String user, String password) {
     return """
-        security.protocol=SASL_PLAINTEXT
-        sasl.mechanism=%s
-        sasl.jaas.config=%susername="%s" password="%s";
-        """
+    security.protocol=SASL_PLAINTEXT
+    sasl.mechanism=%s
+    sasl.jaas.config=%susername="%s" password="%s";
+    """
         .formatted(mechanism, mechanism.equals("PLAIN") ? PLAIN : SCRAM, user, password);
   }
 

@@ -138,12 +138,11 @@ final class TestClient implements AutoCloseable {
             (byte) 1,
             Optional.of(
                 wanted.entrySet().stream()
-                    .map(
-                        topic ->
-                            new ElectLeadersV3.Topic(
-                                topic.getKey(),
-                                List.copyOf(topic.getValue().keySet()),
-                                Optional.of(List.copyOf(topic.getValue().values()))))
+                    .map(topic ->
+                        new ElectLeadersV3.Topic(
+                            topic.getKey(),
+                            List.copyOf(topic.getValue().keySet()),
+                            Optional.of(List.copyOf(topic.getValue().values()))))
                     .toList()),
             60_000);
     return request(RpcCodes.ELECT_LEADERS, 3, true, request::write);
@@ -157,15 +156,12 @@ final class TestClient implements AutoCloseable {
     Map<String, Errors> errors = new TreeMap<>();
     errors.put("", Errors.forCode(data.errorCode()));
     data.replicaElectionResults()
-        .forEach(
-            topic ->
-                topic
-                    .partitionResult()
-                    .forEach(
-                        one ->
-                            errors.put(
-                                topic.topic() + "-" + one.partitionId(),
-                                Errors.forCode(one.errorCode()))));
+        .forEach(topic ->
+            topic
+                .partitionResult()
+                .forEach(one ->
+                    errors.put(
+                        topic.topic() + "-" + one.partitionId(), Errors.forCode(one.errorCode()))));
     return errors;
   }
 

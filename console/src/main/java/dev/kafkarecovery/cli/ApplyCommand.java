@@ -127,14 +127,9 @@ class ApplyCommand extends VerbCommand {
         var unused = connection.hosts().select(config(), cluster.clusterId(READ_TIMEOUT));
       }
       ClusterSnapshot first =
-          sources.orWithoutCluster(
-              () ->
-                  SlowBrokers.await(
-                      cluster,
-                      cluster.snapshot(targets, READ_TIMEOUT),
-                      targets,
-                      READ_TIMEOUT,
-                      output));
+          sources.orWithoutCluster(() ->
+              SlowBrokers.await(
+                  cluster, cluster.snapshot(targets, READ_TIMEOUT), targets, READ_TIMEOUT, output));
       if (plan.clusterId().filter(id -> !id.equals(first.clusterId())).isPresent()) {
         throw new UsageException(
             "%s is a plan for cluster %s, but this is %s"

@@ -109,15 +109,14 @@ public final class ClustersCommand extends VerbCommand {
               .formatted(config.file()));
     } else {
       int width = places.keySet().stream().mapToInt(String::length).max().orElse(0);
-      places.forEach(
-          (name, place) ->
-              output.line(
-                  "%s %s%s  %s"
-                      .formatted(
-                          name.equals(config.current()) ? "*" : " ",
-                          name,
-                          " ".repeat(width - name.length()),
-                          Sanitizer.withoutCredentials(place))));
+      places.forEach((name, place) ->
+          output.line(
+              "%s %s%s  %s"
+                  .formatted(
+                      name.equals(config.current()) ? "*" : " ",
+                      name,
+                      " ".repeat(width - name.length()),
+                      Sanitizer.withoutCredentials(place))));
     }
     return ExitStatus.FINE;
   }

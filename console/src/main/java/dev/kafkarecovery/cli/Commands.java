@@ -217,25 +217,23 @@ final class Commands {
           .setExpandAtFiles(false)
           .registerConverter(Path.class, StandardInput::path)
           .registerConverter(String.class, Commands::word)
-          .setParameterExceptionHandler(
-              (mistake, given) -> {
-                Failures.say(environment, Failures.explained(mistake, given, config, environment));
-                return ExitStatus.USAGE;
-              })
-          .setExecutionStrategy(
-              parsed -> {
-                try {
-                  DebugLogOption.open(parsed).ifPresent(opened);
-                  if (command instanceof VerbCommand verb && !environment.released()) {
-                    prepareVerb(verb, parsed);
-                  }
-                } catch (FileException | UsageException unusable) {
-                  return Failures.failed(unusable, Optional.empty(), verbose, environment);
-                }
-                config.ifPresent(file -> DebugLog.log("from %s: %s", file.file(), file.usedKeys()));
+          .setParameterExceptionHandler((mistake, given) -> {
+            Failures.say(environment, Failures.explained(mistake, given, config, environment));
+            return ExitStatus.USAGE;
+          })
+          .setExecutionStrategy(parsed -> {
+            try {
+              DebugLogOption.open(parsed).ifPresent(opened);
+              if (command instanceof VerbCommand verb && !environment.released()) {
+                prepareVerb(verb, parsed);
+              }
+            } catch (FileException | UsageException unusable) {
+              return Failures.failed(unusable, Optional.empty(), verbose, environment);
+            }
+            config.ifPresent(file -> DebugLog.log("from %s: %s", file.file(), file.usedKeys()));
 
-                return new CommandLine.RunLast().execute(parsed);
-              })
+            return new CommandLine.RunLast().execute(parsed);
+          })
           .setExecutionExceptionHandler(
               (failure, any, parsed) -> Failures.failed(failure, config, verbose, environment))
           .execute(arguments);

@@ -120,24 +120,21 @@ public final class ConsoleCommand extends VerbCommand {
     Optional<String> refusal = whyReadOnly();
     Contexts contexts =
         Contexts.of(environment, journal, refusal)
-            .savingTo(
-                log ->
-                    salvage(log.clusterId())
-                        .map(
-                            directory ->
-                                new SalvageTarget(
-                                    directory, /* folderPerRun= */ true, election.withoutSalvage)));
+            .savingTo(log ->
+                salvage(log.clusterId())
+                    .map(directory ->
+                        new SalvageTarget(
+                            directory, /* folderPerRun= */ true, election.withoutSalvage)));
     if (refusal.isPresent()) {
       connection.hosts().repeatSources();
     }
     disks
         .knownPaths()
-        .onChange(
-            paths -> {
-              if (contexts.readOnly().apply(paths.clusterId()).isEmpty()) {
-                connection.pathsFolder(environment).write(paths, environment.clock().instant());
-              }
-            });
+        .onChange(paths -> {
+          if (contexts.readOnly().apply(paths.clusterId()).isEmpty()) {
+            connection.pathsFolder(environment).write(paths, environment.clock().instant());
+          }
+        });
     Optional<Cluster> cluster =
         saved.isPresent() || connection.withoutCluster()
             ? Optional.empty()
@@ -177,23 +174,21 @@ public final class ConsoleCommand extends VerbCommand {
                                   : salvage(id)),
                   saved.isPresent()
                       ? Optional.empty()
-                      : Optional.of(
-                          (choices, verdicts, warning) ->
-                              QuorumCommand.read(
-                                      environment, connection, disks, contexts, choices, warning)
-                                  .decide(verdicts)),
+                      : Optional.of((choices, verdicts, warning) ->
+                          QuorumCommand.read(
+                                  environment, connection, disks, contexts, choices, warning)
+                              .decide(verdicts)),
                   saved.isPresent()
                       ? Optional.empty()
                       : connection
                           .kubernetes()
-                          .map(
-                              pods ->
-                                  why ->
-                                      new DebugContainerOperation(
-                                          pods,
-                                          DebugContainerOperation.Action.ADD,
-                                          contexts.journals(),
-                                          why)),
+                          .map(pods ->
+                              why ->
+                                  new DebugContainerOperation(
+                                      pods,
+                                      DebugContainerOperation.Action.ADD,
+                                      contexts.journals(),
+                                      why)),
                   Traits.detect(environment.variables(), ascii),
                   colours,
                   settings,
@@ -230,17 +225,15 @@ public final class ConsoleCommand extends VerbCommand {
     if (!config.typed("--theme")) {
       config
           .byCluster("theme")
-          .forEach(
-              (id, wanted) -> {
-                try {
-                  themes.put(id, theme(wanted, config.place(id, "theme")));
-                } catch (UsageException e) {
-                  // It may be another cluster's theme, which must not keep this console from
-                  // starting.
-                  new Output(environment, Output.Format.table)
-                      .error(String.valueOf(e.getMessage()));
-                }
-              });
+          .forEach((id, wanted) -> {
+            try {
+              themes.put(id, theme(wanted, config.place(id, "theme")));
+            } catch (UsageException e) {
+              // It may be another cluster's theme, which must not keep this console from
+              // starting.
+              new Output(environment, Output.Format.table).error(String.valueOf(e.getMessage()));
+            }
+          });
     }
     return new ConsoleSettings(
         legacy.refresh(),
@@ -265,10 +258,9 @@ public final class ConsoleCommand extends VerbCommand {
               + Verb.CHECK.command());
     }
     Traits.unusable(environment.variables())
-        .ifPresent(
-            why -> {
-              throw new UsageException(why);
-            });
+        .ifPresent(why -> {
+          throw new UsageException(why);
+        });
     if (snapshotFile != null) {
       connection.checkForSnapshot();
       refuse("with --snapshot", ConnectionOptions.namesOfSources());

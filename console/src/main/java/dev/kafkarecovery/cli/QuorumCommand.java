@@ -138,15 +138,14 @@ final class QuorumCommand extends VerbCommand {
         step.kind() == QuorumStep.Kind.DONE
             && advice.evidence().controllers().orElseThrow().missing().isEmpty();
     int status = whole ? ExitStatus.FINE : ExitStatus.FAILED;
-    output.document(
-        () ->
-            new Document(
-                1,
-                status,
-                step.kind(),
-                step.nodes(),
-                text.commands().stream().map(environment::named).toList(),
-                environment.withNames(lines)));
+    output.document(() ->
+        new Document(
+            1,
+            status,
+            step.kind(),
+            step.nodes(),
+            text.commands().stream().map(environment::named).toList(),
+            environment.withNames(lines)));
 
     return status;
   }

@@ -163,17 +163,14 @@ final class ReportCommand extends VerbCommand {
     IncidentReport report =
         whole
             .only(topic)
-            .orElseThrow(
-                () ->
-                    new UsageException(
-                        "--topic: the incident did not concern '%s'. It concerned: %s"
-                            .formatted(
-                                topic,
-                                Words.few(
-                                    whole.topics().stream()
-                                        .map(IncidentReport.Topic::topic)
-                                        .toList(),
-                                    20))));
+            .orElseThrow(() ->
+                new UsageException(
+                    "--topic: the incident did not concern '%s'. It concerned: %s"
+                        .formatted(
+                            topic,
+                            Words.few(
+                                whole.topics().stream().map(IncidentReport.Topic::topic).toList(),
+                                20))));
     Output output = new Output(environment, Output.Format.table);
     if (run.format == Output.Format.json) {
       output.rawDocument(report.json());

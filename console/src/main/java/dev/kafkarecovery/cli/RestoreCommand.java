@@ -389,13 +389,12 @@ final class RestoreCommand extends VerbCommand {
 
     @Override
     public void starting() {
-      stop.finalOutput(
-          (reason, status) -> {
-            result(latest, /* ended= */ false);
-            if (stop.requested() || latest.acknowledged() > 0) {
-              report(proposal, latest, /* whole= */ false, output);
-            }
-          });
+      stop.finalOutput((reason, status) -> {
+        result(latest, /* ended= */ false);
+        if (stop.requested() || latest.acknowledged() > 0) {
+          report(proposal, latest, /* whole= */ false, output);
+        }
+      });
     }
 
     @Override

@@ -291,13 +291,9 @@ final class SaveCommand extends VerbCommand {
       disks
           .listing()
           .contents()
-          .forEach(
-              (broker, disk) ->
-                  result.volume(
-                      after,
-                      broker,
-                      disk,
-                      verdict(after, broker, disk, disks.current(), verified)));
+          .forEach((broker, disk) ->
+              result.volume(
+                  after, broker, disk, verdict(after, broker, disk, disks.current(), verified)));
       output.line(SaveText.complete(after));
     } else {
       output.error(SaveText.incomplete(after.incomplete()));
@@ -358,13 +354,12 @@ final class SaveCommand extends VerbCommand {
     Optional<LeaderVerification> offer = after.beforeRelease(broker, disk, verified);
     return SaveText.verdict(after, broker, disk, ownDisks, offer.isPresent())
         + offer
-            .map(
-                verification ->
-                    " %s To do that first: %s --verify-leaders %s"
-                        .formatted(
-                            ReleaseText.offer(verification),
-                            VerdictText.collect(directory),
-                            connection.asTyped(journal)))
+            .map(verification ->
+                " %s To do that first: %s --verify-leaders %s"
+                    .formatted(
+                        ReleaseText.offer(verification),
+                        VerdictText.collect(directory),
+                        connection.asTyped(journal)))
             .orElse("");
   }
 
@@ -401,13 +396,11 @@ final class SaveCommand extends VerbCommand {
               ? ""
               : disks
                   .site(broker)
-                  .handle(
-                      (site, failure) ->
-                          failure == null
-                              ? site.problem()
-                              : String.valueOf(
-                                  Objects.requireNonNullElse(failure.getCause(), failure)
-                                      .getMessage()))
+                  .handle((site, failure) ->
+                      failure == null
+                          ? site.problem()
+                          : String.valueOf(
+                              Objects.requireNonNullElse(failure.getCause(), failure).getMessage()))
                   .getNow("its host has not answered");
       if (!problem.isEmpty()) {
         problems.put(

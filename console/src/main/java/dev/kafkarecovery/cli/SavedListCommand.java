@@ -71,14 +71,13 @@ final class SavedListCommand extends VerbCommand {
       output.error(
           "Next: run %s on that cluster. It says when to restore.".formatted(Verb.CHECK.command()));
     }
-    output.document(
-        () ->
-            version.isOne()
-                ? SalvageJsonV1.listing(salvage, verify, faults)
-                : new Listing(
-                    salvage.clusterId(),
-                    salvage.ranges(),
-                    verify ? Optional.of(faults) : Optional.empty()));
+    output.document(() ->
+        version.isOne()
+            ? SalvageJsonV1.listing(salvage, verify, faults)
+            : new Listing(
+                salvage.clusterId(),
+                salvage.ranges(),
+                verify ? Optional.of(faults) : Optional.empty()));
     return faults.isEmpty() ? ExitStatus.FINE : ExitStatus.FAILED;
   }
 }

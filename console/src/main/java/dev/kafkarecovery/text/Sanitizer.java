@@ -21,14 +21,13 @@ public final class Sanitizer {
     }
     StringBuilder clean = new StringBuilder(text.length() + 16);
     text.codePoints()
-        .forEach(
-            point -> {
-              if (harmless(point)) {
-                clean.appendCodePoint(point);
-              } else {
-                clean.append(escape(point));
-              }
-            });
+        .forEach(point -> {
+          if (harmless(point)) {
+            clean.appendCodePoint(point);
+          } else {
+            clean.append(escape(point));
+          }
+        });
     return clean.toString();
   }
 

@@ -56,13 +56,12 @@ public final class ShellWord {
   public static String read(String argument) {
     return MARKED
         .matcher(argument)
-        .replaceAll(
-            marked ->
-                switch (marked.group(1)) {
-                  case "0" -> "\0";
-                  case "n" -> "\n";
-                  default -> marked.group(1);
-                });
+        .replaceAll(marked ->
+            switch (marked.group(1)) {
+              case "0" -> "\0";
+              case "n" -> "\n";
+              default -> marked.group(1);
+            });
   }
 
   /**

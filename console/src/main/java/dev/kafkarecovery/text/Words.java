@@ -179,17 +179,15 @@ public final class Words {
     Map<String, List<String>> topics = new LinkedHashMap<>();
     ids.stream()
         .sorted()
-        .forEach(
-            id ->
-                topics
-                    .computeIfAbsent(id.topic(), any -> new ArrayList<>())
-                    .add(String.valueOf(id.partition())));
+        .forEach(id ->
+            topics
+                .computeIfAbsent(id.topic(), any -> new ArrayList<>())
+                .add(String.valueOf(id.partition())));
     return topics.entrySet().stream()
-        .map(
-            entry ->
-                entry.getKey()
-                    + (entry.getValue().size() == 1 ? "-" : ": ")
-                    + String.join(", ", entry.getValue()))
+        .map(entry ->
+            entry.getKey()
+                + (entry.getValue().size() == 1 ? "-" : ": ")
+                + String.join(", ", entry.getValue()))
         .toList();
   }
 

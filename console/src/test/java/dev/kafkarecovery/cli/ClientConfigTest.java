@@ -70,12 +70,12 @@ final class ClientConfigTest {
         Files.writeString(
             folder.resolve("client"),
             """
-      config.providers=f
-      config.providers.f.class=org.apache.kafka.common.config.provider.FileConfigProvider
-      ssl.truststore.location=store.p12
-      ssl.truststore.password=${f:%s:password}
-      sasl.oauthbearer.token.endpoint.url=${f:%s:url}
-      """
+            config.providers=f
+            config.providers.f.class=org.apache.kafka.common.config.provider.FileConfigProvider
+            ssl.truststore.location=store.p12
+            ssl.truststore.password=${f:%s:password}
+            sasl.oauthbearer.token.endpoint.url=${f:%s:url}
+            """
                 .formatted(secrets, secrets));
     System.clearProperty("javax.net.ssl.trustStore");
     TrustStore.hand(ClientProperties.load(file, "--command-config"));

@@ -29,9 +29,9 @@ final class ContainerRemedyTest {
     Files.writeString(
         folder.resolve("container"),
         """
-    hostname "$(cat /proc/sys/kernel/random/uuid)"
-    mount --bind "%1$s" "%1$s" && exec "$@"
-    """
+        hostname "$(cat /proc/sys/kernel/random/uuid)"
+        mount --bind "%1$s" "%1$s" && exec "$@"
+        """
             .formatted(broker.disk.directory));
   }
 
@@ -66,11 +66,11 @@ final class ContainerRemedyTest {
         Files.writeString(
             folder.resolve("server.log"),
             """
-    ===> User
-    uid=1234(appuser) gid=1234(appuser)
-    [2026-03-02 04:11:09,020] ERROR Exiting Kafka due to fatal exception (kafka.Kafka$)
-    java.nio.file.AccessDeniedException: /data/.lock
-    """);
+            ===> User
+            uid=1234(appuser) gid=1234(appuser)
+            [2026-03-02 04:11:09,020] ERROR Exiting Kafka due to fatal exception (kafka.Kafka$)
+            java.nio.file.AccessDeniedException: /data/.lock
+            """);
 
     assertThat(
             broker

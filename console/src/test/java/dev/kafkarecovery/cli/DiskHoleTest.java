@@ -66,11 +66,10 @@ final class DiskHoleTest {
 
   /** The first batch that these brokers serve from offset 30 on is at 60. */
   private void serveHole(Integer... brokers) {
-    rig.fake.logs(
-        (id, broker, offset, bytes) -> {
-          long first = List.of(brokers).contains(broker) && offset == 30 ? 60 : offset;
-          return Observed.known(new LogChunk(RestoreRig.plain(0, first, "a").buffer(), 0, 90));
-        });
+    rig.fake.logs((id, broker, offset, bytes) -> {
+      long first = List.of(brokers).contains(broker) && offset == 30 ? 60 : offset;
+      return Observed.known(new LogChunk(RestoreRig.plain(0, first, "a").buffer(), 0, 90));
+    });
   }
 
   private List<String> findingsOfSteps() {
@@ -111,10 +110,8 @@ final class DiskHoleTest {
     rig.fake.put(
         partition("pay", 0)
             .alive(1, other)
-            .with(
-                live ->
-                    live.withLog(
-                        live.log().map(log -> log.sparseIf(true).cleanableIf(compacted, 90))))
+            .with(live ->
+                live.withLog(live.log().map(log -> log.sparseIf(true).cleanableIf(compacted, 90))))
             .onDisk(2, "0:90")
             .with(disk -> disk.withFlaw(hole))
             .isr(2));
@@ -223,11 +220,8 @@ final class DiskHoleTest {
       rig.verb("check");
     }
 
-    rig.fake.logs(
-        (id, broker, offset, bytes) ->
-            refused
-                ? LogChunk.CORRUPT
-                : Observed.known(new LogChunk(ByteBuffer.allocate(1), 0, 90)));
+    rig.fake.logs((id, broker, offset, bytes) ->
+        refused ? LogChunk.CORRUPT : Observed.known(new LogChunk(ByteBuffer.allocate(1), 0, 90)));
 
     assertThat(countsAsFlawed()).isTrue();
   }

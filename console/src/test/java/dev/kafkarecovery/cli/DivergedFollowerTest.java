@@ -40,18 +40,17 @@ final class DivergedFollowerTest {
   void serve_batches() throws IOException {
     rig = new OperationRig(folder);
     rig.cluster.put(pay().isr(3));
-    rig.cluster.logs(
-        (id, broker, offset, bytes) -> {
-          if (silent && broker == 2) {
-            return Observed.unknown(Observed.Reason.NOT_RESPONDING, "");
-          }
-          int epoch = offset < 10 ? 0 : broker == 2 && offset < 12 && !replaced ? 1 : 2;
-          long first = hole && broker == 2 && offset >= 10 ? Math.max(12, offset) : offset;
-          MemoryRecords batch =
-              MemoryRecords.withRecords(
-                  first, Compression.NONE, epoch, new SimpleRecord(1, new byte[1]));
-          return Observed.known(new LogChunk(batch.buffer(), 0, Long.MAX_VALUE));
-        });
+    rig.cluster.logs((id, broker, offset, bytes) -> {
+      if (silent && broker == 2) {
+        return Observed.unknown(Observed.Reason.NOT_RESPONDING, "");
+      }
+      int epoch = offset < 10 ? 0 : broker == 2 && offset < 12 && !replaced ? 1 : 2;
+      long first = hole && broker == 2 && offset >= 10 ? Math.max(12, offset) : offset;
+      MemoryRecords batch =
+          MemoryRecords.withRecords(
+              first, Compression.NONE, epoch, new SimpleRecord(1, new byte[1]));
+      return Observed.known(new LogChunk(batch.buffer(), 0, Long.MAX_VALUE));
+    });
   }
 
   private void elect() {

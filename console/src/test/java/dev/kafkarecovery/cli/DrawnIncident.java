@@ -186,10 +186,9 @@ final class DrawnIncident {
    */
   List<Source> sourcesToFail() {
     return Stream.of(Source.values())
-        .filter(
-            source ->
-                Boolean.getBoolean("recovery.long")
-                    || source.ordinal() % 2 == seed / KINDS_OF_JOURNAL % 2)
+        .filter(source ->
+            Boolean.getBoolean("recovery.long")
+                || source.ordinal() % 2 == seed / KINDS_OF_JOURNAL % 2)
         .toList();
   }
 

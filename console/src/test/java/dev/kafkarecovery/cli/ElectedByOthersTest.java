@@ -133,9 +133,9 @@ final class ElectedByOthersTest {
     rig.tools.file(
         "1.log",
         """
-     [2026-11-29 11:58:00,000] INFO [ReplicaFetcher replicaId=1, leaderId=2, fetcherId=0] Truncating partition theirs-0 with TruncationState(offset=100, completed=true) due to leader epoch and offset EpochEndOffset(errorCode=0, partition=0, leaderEpoch=0, endOffset=100)
-     [2026-11-29 11:58:00,001] WARN [UnifiedLog partition=theirs-0, dir=/d] Truncating theirs-0 to offset 100 below high watermark 140
-     """);
+        [2026-11-29 11:58:00,000] INFO [ReplicaFetcher replicaId=1, leaderId=2, fetcherId=0] Truncating partition theirs-0 with TruncationState(offset=100, completed=true) due to leader epoch and offset EpochEndOffset(errorCode=0, partition=0, leaderEpoch=0, endOffset=100)
+        [2026-11-29 11:58:00,001] WARN [UnifiedLog partition=theirs-0, dir=/d] Truncating theirs-0 to offset 100 below high watermark 140
+        """);
 
     JsonNode net =
         rig.tools.verb("check --broker-log=1=@1.log --output json").tree().get("netResult");

@@ -55,9 +55,8 @@ final class ElectionEvidenceTest {
     cluster.change(
         PAY,
         state ->
-            state.mapReplicas(
-                one ->
-                    one.withLog(one.log().map(log -> log.withEpochs(log.epochs().subList(0, 1))))));
+            state.mapReplicas(one ->
+                one.withLog(one.log().map(log -> log.withEpochs(log.epochs().subList(0, 1))))));
   }
 
   @Test

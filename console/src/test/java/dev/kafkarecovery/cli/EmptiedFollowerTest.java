@@ -28,13 +28,12 @@ final class EmptiedFollowerTest {
   @BeforeEach
   void serve_batches() throws IOException {
     rig = new OperationRig(folder);
-    rig.cluster.logs(
-        (id, broker, offset, bytes) -> {
-          fetchesFromFollower += broker == 2 ? 1 : 0;
-          long start = broker == 2 ? followerStart : 0;
-          return Observed.known(
-              new LogChunk(RestoreRig.plain(2, Math.max(start, offset), "a").buffer(), start, 40));
-        });
+    rig.cluster.logs((id, broker, offset, bytes) -> {
+      fetchesFromFollower += broker == 2 ? 1 : 0;
+      long start = broker == 2 ? followerStart : 0;
+      return Observed.known(
+          new LogChunk(RestoreRig.plain(2, Math.max(start, offset), "a").buffer(), start, 40));
+    });
   }
 
   private static Partitions pay(long leaderStart, String log) {
@@ -104,11 +103,9 @@ final class EmptiedFollowerTest {
     rig.cluster.put(partition("pay", 0).alive(1, "0:10").alive(2, 20, "").onDisk(3, "0:10").isr(3));
     assertThat(rig.tools.verb("elect --all-offline-partitions --yes --salvage-dir none").status())
         .isZero();
-    rig.cluster.logs(
-        (id, broker, offset, bytes) ->
-            Observed.known(
-                new LogChunk(
-                    RestoreRig.plain(2, Math.max(start, offset), "a").buffer(), start, 40)));
+    rig.cluster.logs((id, broker, offset, bytes) ->
+        Observed.known(
+            new LogChunk(RestoreRig.plain(2, Math.max(start, offset), "a").buffer(), start, 40)));
     rig.cluster.put(
         partition("pay", 0)
             .alive(1, start, "0:10 2:40")
@@ -134,9 +131,8 @@ final class EmptiedFollowerTest {
   void the_loss_is_unknown_if_it_was_in_sync_and_may_have_followed_a_stale_leader(
       long staleStart, int leader, int changes, boolean unknown) {
     checkBesideItsDisk(partition("pay", 0).alive(1, staleStart, staleStart == 0 ? "0:10" : ""));
-    rig.cluster.logs(
-        (id, broker, offset, bytes) ->
-            Observed.known(new LogChunk(RestoreRig.plain(3, 20, "a").buffer(), 20, 40)));
+    rig.cluster.logs((id, broker, offset, bytes) ->
+        Observed.known(new LogChunk(RestoreRig.plain(3, 20, "a").buffer(), 20, 40)));
     rig.cluster.put(
         partition("pay", 0)
             .alive(1, 20, "3:40")
@@ -183,9 +179,8 @@ final class EmptiedFollowerTest {
 
   /** Makes broker 1 the only in-sync replica, with a log that begins at this offset. */
   private void leadAlone(long start, int idleEpochs, boolean assigned) {
-    rig.cluster.logs(
-        (id, broker, offset, bytes) ->
-            Observed.known(new LogChunk(RestoreRig.plain(2, start, "a").buffer(), start, 40)));
+    rig.cluster.logs((id, broker, offset, bytes) ->
+        Observed.known(new LogChunk(RestoreRig.plain(2, start, "a").buffer(), start, 40)));
     Partitions led =
         partition("pay", 0)
             .alive(1, start, start < 10 ? "0:10 2:40" : "2:40")

@@ -93,10 +93,9 @@ final class FailureTest {
   @Test
   void console_outlives_a_fault_in_a_restore_and_can_repeat_it() {
     incident.lose(plain(0, 10, "a"));
-    incident.leader.script.add(
-        (id, batch) -> {
-          throw new IllegalStateException("a bug");
-        });
+    incident.leader.script.add((id, batch) -> {
+      throw new IllegalStateException("a bug");
+    });
     HeadlessConsole console = rig.console();
     console.select("1 saved record");
 
@@ -110,13 +109,12 @@ final class FailureTest {
 
   private void interruptAtFirstRead() {
     AtomicBoolean sent = new AtomicBoolean();
-    rig.cluster.logs(
-        (id, broker, offset, bytes) -> {
-          if (!sent.getAndSet(true)) {
-            rig.tools.stop.received("INT", 2);
-          }
-          return Observed.known(new LogChunk(plain(0, offset, "a").buffer(), 0, 12));
-        });
+    rig.cluster.logs((id, broker, offset, bytes) -> {
+      if (!sent.getAndSet(true)) {
+        rig.tools.stop.received("INT", 2);
+      }
+      return Observed.known(new LogChunk(plain(0, offset, "a").buffer(), 0, 12));
+    });
   }
 
   @Test
@@ -222,9 +220,8 @@ final class FailureTest {
   @Test
   void records_never_go_to_another_partition_of_their_source_topic() {
     TopicPartition seventh = new TopicPartition("pay", 7);
-    rig.cluster.logs(
-        (id, broker, offset, bytes) ->
-            Observed.known(new LogChunk(plain(0, 10, "a").buffer(), 0, 11)));
+    rig.cluster.logs((id, broker, offset, bytes) ->
+        Observed.known(new LogChunk(plain(0, 10, "a").buffer(), 0, 11)));
     incident.elect(partition("pay", 7).alive(1, "0:10").onDisk(3, "0:11").isr(3));
     for (int number = 0; number < 4; number++) {
       incident.leader.create(new TopicPartition("pay", number), "recreated", 0);

@@ -38,11 +38,10 @@ final class FlawedReplicaTest {
     rig = new OperationRig(folder);
     rig.cluster.put(pay().leader(1).isr(1, 2));
     new DiskFolder(folder.resolve("data"), 3, FakeCluster.ID).log(pay().build()).fill(0, 10);
-    rig.cluster.logs(
-        (id, broker, offset, bytes) -> {
-          long first = withHole.contains(broker) && offset == 4 ? 5 : offset;
-          return Observed.known(new LogChunk(RestoreRig.plain(0, first, "a").buffer(), 0, 10));
-        });
+    rig.cluster.logs((id, broker, offset, bytes) -> {
+      long first = withHole.contains(broker) && offset == 4 ? 5 : offset;
+      return Observed.known(new LogChunk(RestoreRig.plain(0, first, "a").buffer(), 0, 10));
+    });
     assertThat(volume("--verify-leaders")).isEqualTo("UNVERIFIED");
   }
 
@@ -162,21 +161,18 @@ final class FlawedReplicaTest {
 
   @Test
   void a_log_start_inside_the_hole_does_not_end_it() {
-    rig.cluster.logs(
-        (id, broker, offset, bytes) ->
-            Observed.known(
-                new LogChunk(
-                    RestoreRig.plain(
-                            0, broker == 2 && offset >= 4 ? Math.max(8, offset) : offset, "a")
-                        .buffer(),
-                    0,
-                    10)));
+    rig.cluster.logs((id, broker, offset, bytes) ->
+        Observed.known(
+            new LogChunk(
+                RestoreRig.plain(0, broker == 2 && offset >= 4 ? Math.max(8, offset) : offset, "a")
+                    .buffer(),
+                0,
+                10)));
     assertThat(volume("--verify-leaders")).isEqualTo("UNVERIFIED");
 
-    rig.cluster.logs(
-        (id, broker, offset, bytes) ->
-            Observed.known(
-                new LogChunk(RestoreRig.plain(0, broker == 2 ? 8 : 6, "a").buffer(), 6, 10)));
+    rig.cluster.logs((id, broker, offset, bytes) ->
+        Observed.known(
+            new LogChunk(RestoreRig.plain(0, broker == 2 ? 8 : 6, "a").buffer(), 6, 10)));
 
     assertThat(steps()).contains("REPLICAS_FLAWED");
     assertThat(rig.tools.verb("check").out())

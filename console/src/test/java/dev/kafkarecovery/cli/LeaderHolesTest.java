@@ -220,9 +220,8 @@ final class LeaderHolesTest {
 
   @Test
   void damage_that_the_leader_reports_is_saved_too() {
-    rig.cluster.logs(
-        (id, broker, offset, bytes) ->
-            broker == 1 && offset == 2 ? LogChunk.CORRUPT : read(broker, offset));
+    rig.cluster.logs((id, broker, offset, bytes) ->
+        broker == 1 && offset == 2 ? LogChunk.CORRUPT : read(broker, offset));
     assertThat(records("--verify-leaders")).isEqualTo(18);
   }
 
@@ -272,11 +271,10 @@ final class LeaderHolesTest {
             .onDisk(3, flawed == 3 ? "0:6 2:20" : "0:3 2:20")
             .leader(1)
             .isr(1));
-    rig.cluster.logs(
-        (id, broker, offset, bytes) -> {
-          int epoch = offset < (broker == flawed ? 6 : 3) ? 0 : 2;
-          return Observed.known(new LogChunk(RestoreRig.plain(epoch, offset, "a").buffer(), 0, 20));
-        });
+    rig.cluster.logs((id, broker, offset, bytes) -> {
+      int epoch = offset < (broker == flawed ? 6 : 3) ? 0 : 2;
+      return Observed.known(new LogChunk(RestoreRig.plain(epoch, offset, "a").buffer(), 0, 20));
+    });
 
     assertThat(records("--verify-leaders")).isEqualTo(saved);
     JsonNode net = rig.tools.verb("check --output json").tree().get("netResult");
@@ -287,15 +285,14 @@ final class LeaderHolesTest {
   void a_disk_without_its_older_epochs_is_read_once_to_find_where_it_differs() {
     rig.cluster.put(partition("pay", 0).alive(1, "0:3 2:10").onDisk(3, "2:20").leader(1).isr(1));
     List<Long> readOfDisk = new ArrayList<>();
-    rig.cluster.logs(
-        (id, broker, offset, bytes) -> {
-          if (broker == 3) {
-            readOfDisk.add(offset);
-          }
-          int epoch = offset < 3 ? 0 : 2;
-          int own = broker == 3 && offset == 2 ? 1 : epoch;
-          return Observed.known(new LogChunk(RestoreRig.plain(own, offset, "a").buffer(), 0, 20));
-        });
+    rig.cluster.logs((id, broker, offset, bytes) -> {
+      if (broker == 3) {
+        readOfDisk.add(offset);
+      }
+      int epoch = offset < 3 ? 0 : 2;
+      int own = broker == 3 && offset == 2 ? 1 : epoch;
+      return Observed.known(new LogChunk(RestoreRig.plain(own, offset, "a").buffer(), 0, 20));
+    });
 
     assertThat(records("--verify-leaders")).isEqualTo(18);
     assertThat(readOfDisk).containsOnlyOnce(1L);
@@ -307,11 +304,10 @@ final class LeaderHolesTest {
       boolean keeps, boolean atOnce) {
     withHole.clear();
     assertThat(records()).isEqualTo(10);
-    rig.cluster.logs(
-        (id, broker, offset, bytes) -> {
-          int epoch = offset < 10 || (keeps && broker == 3) ? 0 : 2;
-          return Observed.known(new LogChunk(RestoreRig.plain(epoch, offset, "a").buffer(), 0, 30));
-        });
+    rig.cluster.logs((id, broker, offset, bytes) -> {
+      int epoch = offset < 10 || (keeps && broker == 3) ? 0 : 2;
+      return Observed.known(new LogChunk(RestoreRig.plain(epoch, offset, "a").buffer(), 0, 30));
+    });
     Partitions back = partition("pay", 0).alive(1, "0:10 2:30").alive(3, "0:10 2:30").leader(1);
     if (!atOnce) {
       rig.cluster.put(back.isr(1));
@@ -329,14 +325,13 @@ final class LeaderHolesTest {
     assertThat(records()).isEqualTo(10);
     rig.cluster.put(
         partition("pay", 0).alive(1, "0:10 2:30").alive(3, "0:10 2:30").leader(1).isr(1, 3));
-    rig.cluster.logs(
-        (id, broker, offset, bytes) -> {
-          if (refused && broker == 3) {
-            return Observed.unknown(Observed.Reason.NOT_RESPONDING, "");
-          }
-          int epoch = offset < 10 || broker == 3 ? 0 : 2;
-          return Observed.known(new LogChunk(RestoreRig.plain(epoch, offset, "a").buffer(), 0, 30));
-        });
+    rig.cluster.logs((id, broker, offset, bytes) -> {
+      if (refused && broker == 3) {
+        return Observed.unknown(Observed.Reason.NOT_RESPONDING, "");
+      }
+      int epoch = offset < 10 || broker == 3 ? 0 : 2;
+      return Observed.known(new LogChunk(RestoreRig.plain(epoch, offset, "a").buffer(), 0, 30));
+    });
     refused = true;
     assertThat(rig.tools.findings()).doesNotContain("REPLICAS_FLAWED");
 
@@ -358,11 +353,10 @@ final class LeaderHolesTest {
     assertThat(rig.tools.verb("restore @saved --yes --new-timestamps").status()).isZero();
     assertThat(leader.produced(RestoreRig.PAY)).isEmpty();
     assertThat(rig.tools.findings()).doesNotContain("NOT_RESTORED");
-    rig.cluster.logs(
-        (id, broker, offset, bytes) -> {
-          int epoch = offset < 10 || broker == 1 ? 0 : 2;
-          return Observed.known(new LogChunk(RestoreRig.plain(epoch, offset, "a").buffer(), 0, 30));
-        });
+    rig.cluster.logs((id, broker, offset, bytes) -> {
+      int epoch = offset < 10 || broker == 1 ? 0 : 2;
+      return Observed.known(new LogChunk(RestoreRig.plain(epoch, offset, "a").buffer(), 0, 30));
+    });
     rig.cluster.put(
         partition("pay", 0)
             .alive(1, "0:20 2:30")
@@ -383,11 +377,10 @@ final class LeaderHolesTest {
   @CsvSource({"1, 2, 0", "2, 2, 10", "1, 1, 10"})
   void a_restore_waits_while_a_leader_that_failed_to_truncate_can_be_replaced(
       int flawed, int inSync, int restored) {
-    rig.cluster.logs(
-        (id, broker, offset, bytes) -> {
-          int epoch = broker != 3 && broker != flawed && offset >= 3 ? 2 : 0;
-          return Observed.known(new LogChunk(RestoreRig.plain(epoch, offset, "a").buffer(), 0, 20));
-        });
+    rig.cluster.logs((id, broker, offset, bytes) -> {
+      int epoch = broker != 3 && broker != flawed && offset >= 3 ? 2 : 0;
+      return Observed.known(new LogChunk(RestoreRig.plain(epoch, offset, "a").buffer(), 0, 20));
+    });
     assertThat(records()).isEqualTo(10);
     addFollowerFrom(0);
     assertThat(rig.tools.verb("save @other --log-dirs 3=@data --verify-leaders").status()).isOne();
@@ -409,12 +402,11 @@ final class LeaderHolesTest {
     setCompacted(true);
     rig.cluster.put(
         partition("pay", 0).alive(1, "0:3 2:10").onDisk(3, "0:6 2:20").leader(1).isr(1));
-    rig.cluster.logs(
-        (id, broker, offset, bytes) -> {
-          long first = broker == 3 && offset >= 3 ? Math.max(6, offset) : offset;
-          return Observed.known(
-              new LogChunk(RestoreRig.plain(first < 3 ? 0 : 2, first, "a").buffer(), 0, 20));
-        });
+    rig.cluster.logs((id, broker, offset, bytes) -> {
+      long first = broker == 3 && offset >= 3 ? Math.max(6, offset) : offset;
+      return Observed.known(
+          new LogChunk(RestoreRig.plain(first < 3 ? 0 : 2, first, "a").buffer(), 0, 20));
+    });
 
     assertThat(records("--verify-leaders")).isEqualTo(10);
   }
@@ -422,11 +414,10 @@ final class LeaderHolesTest {
   @ParameterizedTest
   @CsvSource({"true, 2", "false, 1"})
   void a_journalled_election_of_the_older_records_clears_their_leader(boolean elected, int flawed) {
-    rig.cluster.logs(
-        (id, broker, offset, bytes) -> {
-          int epoch = broker == 2 && offset >= 3 ? 2 : 0;
-          return Observed.known(new LogChunk(RestoreRig.plain(epoch, offset, "a").buffer(), 0, 20));
-        });
+    rig.cluster.logs((id, broker, offset, bytes) -> {
+      int epoch = broker == 2 && offset >= 3 ? 2 : 0;
+      return Observed.known(new LogChunk(RestoreRig.plain(epoch, offset, "a").buffer(), 0, 20));
+    });
     if (elected) {
       rig.cluster.put(partition("pay", 0).alive(1, "0:10").dead(2).dead(3).isr(2).passedOn(3));
       assertThat(rig.tools.verb("elect --all-offline-partitions --lost-brokers 2,3 --yes").status())
@@ -591,9 +582,8 @@ final class LeaderHolesTest {
   void a_follower_that_begins_after_a_hole_of_the_leader_has_each_of_its_own_flaws_named() {
     setRetention(9_000_000_000_000L);
     addFollowerFrom(6);
-    rig.cluster.logs(
-        (id, broker, offset, bytes) ->
-            read(broker, broker != 2 ? offset : offset == 8 ? 9 : Math.max(6, offset)));
+    rig.cluster.logs((id, broker, offset, bytes) ->
+        read(broker, broker != 2 ? offset : offset == 8 ? 9 : Math.max(6, offset)));
 
     assertThat(save("--verify-leaders").get("complete").asBoolean()).isFalse();
     assertThat(rig.tools.verb("check").out()).contains("offsets 0 to 2", "offsets 8 to 8");

@@ -34,11 +34,10 @@ final class LostResetTest {
         new SimpleRecord(
             new byte[] {0, 1, 0, 1, 'g', 0, 1, 't', 0, 0, 0, 0},
             new byte[] {0, 3, 0, 0, 0, 0, 0, 0, 0, 2});
-    rig.cluster.logs(
-        (id, broker, offset, bytes) ->
-            Observed.known(
-                new LogChunk(
-                    MemoryRecords.withRecords(20L, Compression.NONE, 0, reset).buffer(), 0, 21)));
+    rig.cluster.logs((id, broker, offset, bytes) ->
+        Observed.known(
+            new LogChunk(
+                MemoryRecords.withRecords(20L, Compression.NONE, 0, reset).buffer(), 0, 21)));
     assertThat(rig.recover("--salvage-dir", "@saved").status()).isZero();
 
     assertThat(

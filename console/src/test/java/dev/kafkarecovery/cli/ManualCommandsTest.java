@@ -121,9 +121,8 @@ final class ManualCommandsTest {
 
   private static ManualCommand documented(String argument) throws IOException {
     return ManualCommand.all().stream()
-        .filter(
-            command ->
-                command.page().equals("salvage.md") && command.arguments().contains(argument))
+        .filter(command ->
+            command.page().equals("salvage.md") && command.arguments().contains(argument))
         .findFirst()
         .orElseThrow();
   }

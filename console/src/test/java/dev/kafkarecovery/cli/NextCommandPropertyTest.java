@@ -247,16 +247,15 @@ final class NextCommandPropertyTest {
             .repairs()
             .health(Duration.ZERO)
             .where(one -> !one.offline())
-            .forEach(
-                one -> {
-                  kafka.lagging.add(one.id().topic());
-                  rig.cluster.put(
-                      partition(one.id().topic(), 0)
-                          .alive(1, "0:100")
-                          .alive(3, "0:50")
-                          .leader(1)
-                          .isr(1));
-                });
+            .forEach(one -> {
+              kafka.lagging.add(one.id().topic());
+              rig.cluster.put(
+                  partition(one.id().topic(), 0)
+                      .alive(1, "0:100")
+                      .alive(3, "0:50")
+                      .leader(1)
+                      .isr(1));
+            });
       }
       case 8 -> {
         kafka.lagging.add(id.topic());
@@ -278,15 +277,14 @@ final class NextCommandPropertyTest {
           }
         };
     var unused =
-        catchThrowable(
-            () ->
-                rig.tools.run(
-                    RepairCommand::new,
-                    "replicas",
-                    "--lost-brokers=3,4",
-                    "--lower-replication-factor",
-                    "--throttle=1MiB",
-                    "--yes"));
+        catchThrowable(() ->
+            rig.tools.run(
+                RepairCommand::new,
+                "replicas",
+                "--lost-brokers=3,4",
+                "--lower-replication-factor",
+                "--throttle=1MiB",
+                "--yes"));
     kafka.step = () -> {};
   }
 }

@@ -84,26 +84,25 @@ final class OneAdvisorPropertyTest {
     Set<Advice.Status> statuses = ConcurrentHashMap.newKeySet();
     Set<Action> seen = ConcurrentHashMap.newKeySet();
     Set<String> findings = ConcurrentHashMap.newKeySet();
-    forEachState(
-        state -> {
-          HeadlessConsole console = state.console();
-          Advice advice = console.advice();
-          Told shown = Told.of(advice);
-          boolean done = shown.status() == Advice.Status.DONE;
-          assertThat(console.done()).as("%s", state).isEqualTo(done);
-          assertThat(console.listedSteps())
-              .as("%s", state)
-              .filteredOn(OneAdvisorPropertyTest::hasRow)
-              .isEqualTo(advice.outline().stream().filter(OneAdvisorPropertyTest::hasRow).toList());
-          console.stopWatching();
-          assertThat(shown.steps().isEmpty()).as("%s", state).isEqualTo(done);
-          shown.steps().forEach(step -> seen.add(step.action()));
-          statuses.add(shown.status());
-          shown.steps().forEach(step -> findings.add(step.finding()));
-          for (String verb : state.verbs()) {
-            assertThat(Told.of(state.ask(verb))).as("%s, %s", state, verb).isEqualTo(shown);
-          }
-        });
+    forEachState(state -> {
+      HeadlessConsole console = state.console();
+      Advice advice = console.advice();
+      Told shown = Told.of(advice);
+      boolean done = shown.status() == Advice.Status.DONE;
+      assertThat(console.done()).as("%s", state).isEqualTo(done);
+      assertThat(console.listedSteps())
+          .as("%s", state)
+          .filteredOn(OneAdvisorPropertyTest::hasRow)
+          .isEqualTo(advice.outline().stream().filter(OneAdvisorPropertyTest::hasRow).toList());
+      console.stopWatching();
+      assertThat(shown.steps().isEmpty()).as("%s", state).isEqualTo(done);
+      shown.steps().forEach(step -> seen.add(step.action()));
+      statuses.add(shown.status());
+      shown.steps().forEach(step -> findings.add(step.finding()));
+      for (String verb : state.verbs()) {
+        assertThat(Told.of(state.ask(verb))).as("%s, %s", state, verb).isEqualTo(shown);
+      }
+    });
     assertThat(findings).as("those of elections by others").contains("GROUPS_UNCERTAIN");
     assertThat(statuses).containsExactlyInAnyOrder(Advice.Status.values());
     assertThat(seen)
@@ -119,25 +118,23 @@ final class OneAdvisorPropertyTest {
   @Test
   void an_unreadable_source_never_makes_a_start_safe_or_gives_the_all_clear() throws Exception {
     Set<StartVerdict.Kind> seen = ConcurrentHashMap.newKeySet();
-    forEachState(
-        state -> {
-          Told whole = Told.of(state.ask("check"));
-          seen.addAll(whole.verdicts().values());
-          for (DrawnIncident.Source source : state.sourcesToFail()) {
-            Told less = Told.of(state.without(source).ask("check"));
-            String story = "%s without %s: %s".formatted(state, source, less);
-            less.verdicts()
-                .forEach(
-                    (node, verdict) -> {
-                      if (verdict == StartVerdict.Kind.SAFE) {
-                        assertThat(whole.verdicts()).as(story).containsEntry(node, verdict);
-                      }
-                    });
-            if (whole.status() != Advice.Status.DONE) {
-              assertThat(less.status()).as(story).isNotEqualTo(Advice.Status.DONE);
-            }
-          }
-        });
+    forEachState(state -> {
+      Told whole = Told.of(state.ask("check"));
+      seen.addAll(whole.verdicts().values());
+      for (DrawnIncident.Source source : state.sourcesToFail()) {
+        Told less = Told.of(state.without(source).ask("check"));
+        String story = "%s without %s: %s".formatted(state, source, less);
+        less.verdicts()
+            .forEach((node, verdict) -> {
+              if (verdict == StartVerdict.Kind.SAFE) {
+                assertThat(whole.verdicts()).as(story).containsEntry(node, verdict);
+              }
+            });
+        if (whole.status() != Advice.Status.DONE) {
+          assertThat(less.status()).as(story).isNotEqualTo(Advice.Status.DONE);
+        }
+      }
+    });
     assertThat(seen).containsExactlyInAnyOrder(StartVerdict.Kind.values());
   }
 
@@ -146,10 +143,9 @@ final class OneAdvisorPropertyTest {
     ExecutorService threads = Executors.newFixedThreadPool(4);
     List<Callable<Throwable>> states = new ArrayList<>();
     for (int seed : IntStream.range(0, STATES).toArray()) {
-      states.add(
-          () ->
-              catchThrowable(
-                  () -> property.accept(new DrawnIncident(seed, folder.resolve("" + seed)))));
+      states.add(() ->
+          catchThrowable(
+              () -> property.accept(new DrawnIncident(seed, folder.resolve("" + seed)))));
     }
     try {
       List<Throwable> failures = new ArrayList<>();

@@ -364,13 +364,12 @@ enum OperationCase {
         applied);
     cluster.repairs().answer = lost;
     cluster.repairs().applies = applied;
-    incident.leader.script.add(
-        (id, batch) -> {
-          if (applied) {
-            incident.leader.write(id, batch);
-          }
-          throw new TopicClient.Failure(lost);
-        });
+    incident.leader.script.add((id, batch) -> {
+      if (applied) {
+        incident.leader.write(id, batch);
+      }
+      throw new TopicClient.Failure(lost);
+    });
   }
 
   /** Every write that reached the cluster. */

@@ -45,18 +45,17 @@ final class OperationRig {
     this.folder = Files.createDirectories(folder);
     tools = new Rig(folder, ((InstantSource) () -> now).withZone(ZoneOffset.UTC));
     cluster = tools.fake;
-    cluster.logs(
-        (id, broker, offset, bytes) ->
-            Observed.known(
-                new LogChunk(
-                    MemoryRecords.withRecords(
-                            offset,
-                            Compression.NONE,
-                            0,
-                            new SimpleRecord(FIRST_WRITE_MS + 1_000 * offset, new byte[1]))
-                        .buffer(),
-                    0,
-                    Long.MAX_VALUE)));
+    cluster.logs((id, broker, offset, bytes) ->
+        Observed.known(
+            new LogChunk(
+                MemoryRecords.withRecords(
+                        offset,
+                        Compression.NONE,
+                        0,
+                        new SimpleRecord(FIRST_WRITE_MS + 1_000 * offset, new byte[1]))
+                    .buffer(),
+                0,
+                Long.MAX_VALUE)));
   }
 
   /** Runs {@code --automated-recovery} on all offline partitions. */

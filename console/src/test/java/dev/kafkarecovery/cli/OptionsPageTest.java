@@ -54,10 +54,9 @@ final class OptionsPageTest {
       if (!repeated.isEmpty()) {
         page.append(
             repeated.entrySet().stream()
-                .map(
-                    same ->
-                        "for `%s`: %s"
-                            .formatted(same.getKey().words(), String.join(", ", same.getValue())))
+                .map(same ->
+                    "for `%s`: %s"
+                        .formatted(same.getKey().words(), String.join(", ", same.getValue())))
                 .collect(joining("; ", "\nAs ", ".\n")));
       }
     }

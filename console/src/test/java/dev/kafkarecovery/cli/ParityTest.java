@@ -80,9 +80,8 @@ final class ParityTest {
             .lines()
             .dropWhile(line -> line.startsWith("Cluster: "))
             .takeWhile(line -> !line.contains("To continue"))
-            .filter(
-                line ->
-                    !line.contains("no replica can be elected") && !line.startsWith("Truncated in"))
+            .filter(line ->
+                !line.contains("no replica can be elected") && !line.startsWith("Truncated in"))
             .toList();
     assertThat(said)
         .hasSizeGreaterThan(2)
@@ -161,9 +160,8 @@ final class ParityTest {
 
     assertSame(run, review);
     assertThat(List.of(review, console.state(".md")))
-        .allSatisfy(
-            text ->
-                assertThat(text).contains("broker 1 instead of the recommended broker 2", "INC-7"));
+        .allSatisfy(text ->
+            assertThat(text).contains("broker 1 instead of the recommended broker 2", "INC-7"));
     assertThat(console.report().findValue("gone")).hasToString("[3]");
   }
 
@@ -225,10 +223,9 @@ final class ParityTest {
                     .filter(type -> !type.isEquivalentTo(DebugContainerOperation.class))
                     // It needs real disks and no cluster. BusyIT runs it in both front ends.
                     .filter(type -> !type.isEquivalentTo(DifferencesOperation.class))
-                    .filter(
-                        type ->
-                            type.isAssignableTo(Operation.class)
-                                && type.getModifiers().contains(JavaModifier.FINAL))
+                    .filter(type ->
+                        type.isAssignableTo(Operation.class)
+                            && type.getModifiers().contains(JavaModifier.FINAL))
                     .map(JavaClass::getName))
         .hasSameElementsAs(
             Stream.of(OperationCase.values()).map(one -> one.operation.getName()).toList());
@@ -241,10 +238,9 @@ final class ParityTest {
       return List.of();
     }
     return events(rig).get(0).stream()
-        .filter(
-            event ->
-                !Set.of("checked", "groups-stored", "examined", "commit-seen")
-                    .contains(event.path("event").path("type").asText()))
+        .filter(event ->
+            !Set.of("checked", "groups-stored", "examined", "commit-seen")
+                .contains(event.path("event").path("type").asText()))
         .map(event -> ((ObjectNode) event).<JsonNode>without(List.of("user", "host")))
         .toList();
   }

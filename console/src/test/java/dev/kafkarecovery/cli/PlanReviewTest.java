@@ -46,10 +46,8 @@ final class PlanReviewTest {
             rig.console()
                 .inWindow(120, 35)
                 .lines()
-                .filter(
-                    line ->
-                        line.matches(
-                            ".*orders-\\d+ +│ 2 +7\\d\\d +0 │ 3 +unknown +│ 1 +4\\d\\d +0.*")))
+                .filter(line ->
+                    line.matches(".*orders-\\d+ +│ 2 +7\\d\\d +0 │ 3 +unknown +│ 1 +4\\d\\d +0.*")))
         .hasSizeGreaterThanOrEqualTo(12);
   }
 
@@ -65,13 +63,12 @@ final class PlanReviewTest {
     assertThat(
             plan.valueStream()
                 .filter(one -> one.has("recommendedLeader"))
-                .map(
-                    one ->
-                        List.of(
-                            one.get("partition").asText(),
-                            one.get("designatedLeader").asText(),
-                            one.get("recommendedLeader").asText(),
-                            one.get("note").asText())))
+                .map(one ->
+                    List.of(
+                        one.get("partition").asText(),
+                        one.get("designatedLeader").asText(),
+                        one.get("recommendedLeader").asText(),
+                        one.get("note").asText())))
         .containsExactly(List.of("7", "1", "2", "rack A"));
     assertThat(plan.findValues("plusUnknown")).hasSize(30).allMatch(JsonNode::asBoolean);
     assertThat(rig.tools.read("plan.md")).contains("rack A", "300 records", "pay-29");

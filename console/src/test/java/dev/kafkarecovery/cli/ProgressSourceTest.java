@@ -84,19 +84,18 @@ final class ProgressSourceTest {
     rig.terminal = true;
     rig.variables.put("TERM", "xterm");
     Rig.Run run =
-        rig.run(
-            environment ->
-                new ConsoleCommand(
-                    environment,
-                    setup -> {
-                      HeadlessConsole console = new HeadlessConsole(setup);
-                      try {
-                        user.accept(console);
-                      } finally {
-                        console.stopWatching();
-                      }
-                      return 0;
-                    }));
+        rig.run(environment ->
+            new ConsoleCommand(
+                environment,
+                setup -> {
+                  HeadlessConsole console = new HeadlessConsole(setup);
+                  try {
+                    user.accept(console);
+                  } finally {
+                    console.stopWatching();
+                  }
+                  return 0;
+                }));
     assertThat(run.status()).as(run.err()).isZero();
     rig.terminal = false;
   }
@@ -175,15 +174,13 @@ final class ProgressSourceTest {
 
   @Test
   void one_key_finds_the_gauges_and_later_runs_use_the_saved_source() {
-    console(
-        console -> {
-          assertThat(console.press()).contains("progress needs a source: p");
-          assertThat(console.press("p")).contains("9999", "9404");
-          assertThat(console.press("^u", "3=" + address, "enter"))
-              .contains("Save it for this cluster");
-          console.press("y");
-          await(console, "recovering logs");
-        });
+    console(console -> {
+      assertThat(console.press()).contains("progress needs a source: p");
+      assertThat(console.press("p")).contains("9999", "9404");
+      assertThat(console.press("^u", "3=" + address, "enter")).contains("Save it for this cluster");
+      console.press("y");
+      await(console, "recovering logs");
+    });
     assertThat(rig.read(CONFIG)).startsWith("cluster.").endsWith(".metrics-url=" + url() + "\n");
     console(console -> await(console, "recovering logs"));
     assertThat(waitFor("--dry-run").out()).contains("broker 3: recovering");
@@ -194,18 +191,17 @@ final class ProgressSourceTest {
   @Test
   void source_that_fails_or_is_ambiguous_is_not_saved() {
     status = 500;
-    console(
-        console -> {
-          assertThat(console.press("p", "^u", address, "enter"))
-              .contains("would have the same address");
-          assertThat(console.press("^u", "3=99999", "enter")).contains("ports go from");
-          assertThat(console.press("^u", url(), "enter"))
-              .contains("HTTP 500")
-              .doesNotContain("Save it");
-          status = 200;
-          console.press("enter", "n");
-          await(console, "recovering logs");
-        });
+    console(console -> {
+      assertThat(console.press("p", "^u", address, "enter"))
+          .contains("would have the same address");
+      assertThat(console.press("^u", "3=99999", "enter")).contains("ports go from");
+      assertThat(console.press("^u", url(), "enter"))
+          .contains("HTTP 500")
+          .doesNotContain("Save it");
+      status = 200;
+      console.press("enter", "n");
+      await(console, "recovering logs");
+    });
     assertThat(rig.files()).doesNotContain(CONFIG);
   }
 
@@ -213,12 +209,11 @@ final class ProgressSourceTest {
   void console_shows_the_error_of_its_source() {
     status = 500;
     rig.file(CONFIG, "metrics-url=" + url());
-    console(
-        console -> {
-          await(console, "HTTP 500");
-          assertThat(console.press()).contains("state unknown");
-          assertThat(console.press("d")).contains(address);
-        });
+    console(console -> {
+      await(console, "HTTP 500");
+      assertThat(console.press()).contains("state unknown");
+      assertThat(console.press("d")).contains(address);
+    });
   }
 
   @Test
@@ -247,15 +242,12 @@ final class ProgressSourceTest {
   void broker_whose_disk_shows_that_it_is_down_needs_no_source() throws IOException {
     DiskFolder disk = new DiskFolder(folder.resolve("disk"), 3, FakeCluster.ID);
     disk.log(rig.fake.state(new TopicPartition("foo", 0))).fill(5, 100);
-    console(
-        console -> {
-          console.press("p", "^u", "env A=b", "enter", "n");
-          console.press("r", "^u", "3=" + disk.directory, "enter", "f");
-          await(console, "its disk shows no fault");
-          assertThat(console.press("escape"))
-              .contains("Partitions")
-              .doesNotContain("needs a source");
-        });
+    console(console -> {
+      console.press("p", "^u", "env A=b", "enter", "n");
+      console.press("r", "^u", "3=" + disk.directory, "enter", "f");
+      await(console, "its disk shows no fault");
+      assertThat(console.press("escape")).contains("Partitions").doesNotContain("needs a source");
+    });
   }
 
   private Path diskWithForeignFolder(int broker, String topic) throws IOException {
@@ -270,21 +262,19 @@ final class ProgressSourceTest {
     rig.fake.put(partition("bar", 0).alive(1, "5:90").dead(4).isr(4));
     List<Path> disks = List.of(diskWithForeignFolder(3, "foo"), diskWithForeignFolder(4, "bar"));
     List<String> scripts = new ArrayList<>();
-    console(
-        console -> {
-          assertThat(console.press("p", "^u", "env A=b", "enter"))
-              .contains("Save it for this cluster");
-          console.press("n", "r", "^u", "3=%s,4=%s".formatted(disks.get(0), disks.get(1)), "enter");
-          await(console, "Fix broker 3");
-          await(console, "Fix broker 4");
-          console.press("f", "y");
-          scripts.add(console.clipboard());
-          console.press("y");
-          scripts.add(console.clipboard());
-          assertThat(console.press("Y"))
-              .contains(disks.get(0).toString())
-              .doesNotContain(disks.get(1).toString(), "#");
-        });
+    console(console -> {
+      assertThat(console.press("p", "^u", "env A=b", "enter")).contains("Save it for this cluster");
+      console.press("n", "r", "^u", "3=%s,4=%s".formatted(disks.get(0), disks.get(1)), "enter");
+      await(console, "Fix broker 3");
+      await(console, "Fix broker 4");
+      console.press("f", "y");
+      scripts.add(console.clipboard());
+      console.press("y");
+      scripts.add(console.clipboard());
+      assertThat(console.press("Y"))
+          .contains(disks.get(0).toString())
+          .doesNotContain(disks.get(1).toString(), "#");
+    });
     for (int n = 0; n < 2; n++) {
       assertThat(disks.get(n).resolve("old copy")).exists();
       assertThat(new ProcessBuilder("sh", "-ec", scripts.get(n)).start().waitFor())
@@ -303,12 +293,11 @@ final class ProgressSourceTest {
                 .status())
         .isZero();
     rig.fake.put(partition("foo", 0).alive(1, "5:90").dead(3).isr(3));
-    console(
-        console -> {
-          assertThat(console.press("i", "^u", plan, "enter"))
-              .contains("By the plan")
-              .doesNotContain("no longer");
-          assertThat(console.press("c")).contains("By the plan");
-        });
+    console(console -> {
+      assertThat(console.press("i", "^u", plan, "enter"))
+          .contains("By the plan")
+          .doesNotContain("no longer");
+      assertThat(console.press("c")).contains("By the plan");
+    });
   }
 }

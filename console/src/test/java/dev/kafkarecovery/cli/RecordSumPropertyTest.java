@@ -176,11 +176,9 @@ final class RecordSumPropertyTest {
             .formatted(fault, failed.size(), failed.stream().map(Played::seed).toList())
         + failed.stream()
             .limit(STORIES)
-            .map(
-                history ->
-                    "-Drecovery.history=%d%n  %s%n"
-                        .formatted(
-                            history.seed(), String.join("\n  ", history.faults().get(fault))))
+            .map(history ->
+                "-Drecovery.history=%d%n  %s%n"
+                    .formatted(history.seed(), String.join("\n  ", history.faults().get(fault))))
             .collect(Collectors.joining());
   }
 }

@@ -615,9 +615,8 @@ final class RecordTotalsTest {
             .alive(2, "0:20 2:30")
             .onDisk(3, "0:20 2:30")
             .isr(3));
-    rig.cluster.logs(
-        (id, broker, offset, bytes) ->
-            Observed.known(new LogChunk(plain(0, 20, "a b c").buffer(), 0, 23)));
+    rig.cluster.logs((id, broker, offset, bytes) ->
+        Observed.known(new LogChunk(plain(0, 20, "a b c").buffer(), 0, 23)));
     assertThat(rig.tools.verb("elect --all-offline-partitions --yes --salvage-dir @saved").status())
         .isZero();
 

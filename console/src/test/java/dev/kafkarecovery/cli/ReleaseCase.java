@@ -141,9 +141,8 @@ record ReleaseCase(Path release, String line) {
     rig.clusters =
         (client, addOns, disks, clock) -> {
           client.forEach((key, value) -> effects.add("client " + key + "=" + value));
-          addOns.ifPresent(
-              all ->
-                  all.client().forEach((key, value) -> effects.add("add-on " + key + "=" + value)));
+          addOns.ifPresent(all ->
+              all.client().forEach((key, value) -> effects.add("add-on " + key + "=" + value)));
           if (line.contains("--broker-shell ")) {
             locate(disks, rig.fake);
           }
@@ -177,10 +176,9 @@ record ReleaseCase(Path release, String line) {
                 kafka.sent.stream().sorted().toList(),
                 kafka.settings.size(),
                 kafka.commits.entrySet().stream()
-                    .flatMap(
-                        group ->
-                            group.getValue().values().stream()
-                                .map(commit -> group.getKey() + "@" + commit.offset()))
+                    .flatMap(group ->
+                        group.getValue().values().stream()
+                            .map(commit -> group.getKey() + "@" + commit.offset()))
                     .toList()));
   }
 

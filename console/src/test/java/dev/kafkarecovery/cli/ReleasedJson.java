@@ -97,18 +97,17 @@ final class ReleasedJson {
         compare(path + "." + i, old.get(i), now.get(i), notCollected);
       }
     } else if (old.isObject()) {
-      old.forEachEntry(
-          (key, value) -> {
-            boolean unknown = now.path(key).isNull() && now.path(key + "Unknown").isTextual();
-            // A value that the release did not collect may be known now.
-            String field = key.replaceFirst("Unknown$", "");
-            boolean gained =
-                old.path(field + "Unknown").asText().equals("not collected by this release")
-                    && now.has(field);
-            if (!gained && !(unknown && notCollected.contains(key))) {
-              compare(path + "." + key, value, now.path(key), notCollected);
-            }
-          });
+      old.forEachEntry((key, value) -> {
+        boolean unknown = now.path(key).isNull() && now.path(key + "Unknown").isTextual();
+        // A value that the release did not collect may be known now.
+        String field = key.replaceFirst("Unknown$", "");
+        boolean gained =
+            old.path(field + "Unknown").asText().equals("not collected by this release")
+                && now.has(field);
+        if (!gained && !(unknown && notCollected.contains(key))) {
+          compare(path + "." + key, value, now.path(key), notCollected);
+        }
+      });
     } else {
       assertThat(now).as(path).isEqualTo(old);
     }

@@ -44,14 +44,13 @@ final class ReleasedTotalsTest {
       for (String cluster : ParsedJournals.clusters(store)) {
         new IncidentLog(store, cluster)
             .report()
-            .ifPresent(
-                report ->
-                    table.append(
-                        "%s: %s; internal: %s\n"
-                            .formatted(
-                                name,
-                                terms(report.net()),
-                                terms(RecordTotals.of(report.topics(/* internal= */ true))))));
+            .ifPresent(report ->
+                table.append(
+                    "%s: %s; internal: %s\n"
+                        .formatted(
+                            name,
+                            terms(report.net()),
+                            terms(RecordTotals.of(report.topics(/* internal= */ true))))));
       }
     }
     Golden.screen("released-totals", table.toString());

@@ -132,11 +132,10 @@ final class RestoreApplicationsTest extends RestoreFixture {
   @Test
   void a_write_just_before_the_batch_fails_the_restore() {
     incident.lose(plain(0, 10, SCHEMA));
-    leader.script.add(
-        (id, batch) -> {
-          incident.leaderGets(plain(9, 10, "other=schema"));
-          return leader.write(id, batch);
-        });
+    leader.script.add((id, batch) -> {
+      incident.leaderGets(plain(9, 10, "other=schema"));
+      return leader.write(id, batch);
+    });
     assertThat(incident.produce().status()).isEqualTo(1);
   }
 

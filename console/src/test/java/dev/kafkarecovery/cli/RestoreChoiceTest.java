@@ -154,17 +154,16 @@ final class RestoreChoiceTest extends RestoreFixture {
 
   @Test
   void a_transaction_whose_marker_is_damaged_is_not_decided_by_the_next_one() throws Exception {
-    incident.rig.cluster.logs(
-        (id, broker, offset, bytes) -> {
-          MemoryRecords batch =
-              switch ((int) offset) {
-                case 10 -> transactional(0, 10, 7, "undecided");
-                case 11 -> MemoryRecords.EMPTY;
-                case 12 -> transactional(0, 12, 7, "committed");
-                default -> marker(0, 13, 7, COMMIT);
-              };
-          return Observed.known(new LogChunk(batch.buffer(), offset == 11 ? 12 : 0, 14));
-        });
+    incident.rig.cluster.logs((id, broker, offset, bytes) -> {
+      MemoryRecords batch =
+          switch ((int) offset) {
+            case 10 -> transactional(0, 10, 7, "undecided");
+            case 11 -> MemoryRecords.EMPTY;
+            case 12 -> transactional(0, 12, 7, "committed");
+            default -> marker(0, 13, 7, COMMIT);
+          };
+      return Observed.known(new LogChunk(batch.buffer(), offset == 11 ? 12 : 0, 14));
+    });
     incident.elect(pay().alive(1, "0:10").onDisk(3, "0:14").isr(3));
 
     incident.rig.tools.verb("restore @saved --yes");
@@ -375,11 +374,10 @@ final class RestoreChoiceTest extends RestoreFixture {
     leader.config.put("cleanup.policy", "compact");
     leader.properties.clear();
     incident.lose(plain(0, 10, "x=x1 y=y1"));
-    leader.script.add(
-        (id, batch) -> {
-          incident.leaderGets(plain(9, 10, "y=y2"));
-          throw new TopicClient.Failure(Answer.Status.UNKNOWN, "NOT_LEADER_OR_FOLLOWER", "moved");
-        });
+    leader.script.add((id, batch) -> {
+      incident.leaderGets(plain(9, 10, "y=y2"));
+      throw new TopicClient.Failure(Answer.Status.UNKNOWN, "NOT_LEADER_OR_FOLLOWER", "moved");
+    });
 
     assertThat(incident.produce().status()).isZero();
     assertThat(incident.restored()).isEqualTo("x1");

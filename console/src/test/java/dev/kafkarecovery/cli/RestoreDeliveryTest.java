@@ -37,10 +37,9 @@ final class RestoreDeliveryTest extends RestoreFixture {
   private void failSecondRequest(RuntimeException failure) {
     oneRecordPerBatch();
     leader.script.add(leader::write);
-    leader.script.add(
-        (id, batch) -> {
-          throw failure;
-        });
+    leader.script.add((id, batch) -> {
+      throw failure;
+    });
   }
 
   private static Failure timeout() {
@@ -103,11 +102,10 @@ final class RestoreDeliveryTest extends RestoreFixture {
     incident.lose(plain(0, 10, "a b"));
     leader.properties.clear();
     leader.remembersProducers = false;
-    leader.script.add(
-        (id, batch) -> {
-          leader.write(id, batch);
-          throw timeout();
-        });
+    leader.script.add((id, batch) -> {
+      leader.write(id, batch);
+      throw timeout();
+    });
 
     assertThat(incident.produce().status()).isZero();
     assertThat(incident.restored()).isEqualTo("a b");
@@ -119,15 +117,13 @@ final class RestoreDeliveryTest extends RestoreFixture {
       String size, String option, String expected) {
     incident.lose(transactional(0, 10, 7, "x"), marker(0, 11, 7, ABORT), plain(0, 12, "a b c"));
     oneRecordPerBatch();
-    leader.script.add(
-        (id, late) -> {
-          leader.script.add(
-              (same, batch) -> {
-                leader.write(id, late);
-                return leader.write(id, batch);
-              });
-          throw timeout();
-        });
+    leader.script.add((id, late) -> {
+      leader.script.add((same, batch) -> {
+        leader.write(id, late);
+        return leader.write(id, batch);
+      });
+      throw timeout();
+    });
     assertThat(incident.produce().status()).isEqualTo(1);
 
     leader.config.put("max.message.bytes", size);

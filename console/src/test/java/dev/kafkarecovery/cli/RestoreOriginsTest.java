@@ -99,11 +99,10 @@ final class RestoreOriginsTest extends RestoreFixture {
     leader.config.put("max.message.bytes", "450");
     leader.script.add(leader::write);
     leader.script.add(leader::write);
-    leader.script.add(
-        (id, batch) -> {
-          leader.leaderEpoch = 11;
-          return new TopicClient.Appended(leader.write(id, batch).baseOffset(), 9, Duration.ZERO);
-        });
+    leader.script.add((id, batch) -> {
+      leader.leaderEpoch = 11;
+      return new TopicClient.Appended(leader.write(id, batch).baseOffset(), 9, Duration.ZERO);
+    });
     incident.produce();
 
     assertThat(journalledCopies())

@@ -54,12 +54,11 @@ final class RestoreRig {
   static SimpleRecord[] records(String text) {
     return Stream.of(text.split(" ", -1))
         .map(word -> word.split("=", -1))
-        .map(
-            parts ->
-                new SimpleRecord(
-                    WRITTEN_MS,
-                    parts.length == 1 ? null : Utils.utf8(parts[0]),
-                    parts[parts.length - 1].isEmpty() ? null : Utils.utf8(parts[parts.length - 1])))
+        .map(parts ->
+            new SimpleRecord(
+                WRITTEN_MS,
+                parts.length == 1 ? null : Utils.utf8(parts[0]),
+                parts[parts.length - 1].isEmpty() ? null : Utils.utf8(parts[parts.length - 1])))
         .toArray(SimpleRecord[]::new);
   }
 

@@ -46,32 +46,29 @@ final class RestoreTrafficTest extends RestoreFixture {
   }
 
   private void beforeNextBatch(Runnable race) {
-    leader.script.add(
-        (id, batch) -> {
-          race.run();
-          return leader.write(id, batch);
-        });
+    leader.script.add((id, batch) -> {
+      race.run();
+      return leader.write(id, batch);
+    });
   }
 
   /** The restore dies when its next batch has landed just after these records. */
   private void killAfterRaceWith(String records) {
-    leader.script.add(
-        (id, batch) -> {
-          write(records);
-          leader.write(id, batch);
-          throw new IllegalStateException("killed");
-        });
+    leader.script.add((id, batch) -> {
+      write(records);
+      leader.write(id, batch);
+      throw new IllegalStateException("killed");
+    });
     assertThat(incident.produce().status()).isNotZero();
   }
 
   /** The restore dies with its next batch on the way. The result delivers that batch. */
   private Runnable killInFlight() {
     List<ByteBuffer> sent = new ArrayList<>();
-    leader.script.add(
-        (id, batch) -> {
-          sent.add(batch);
-          throw new IllegalStateException("killed");
-        });
+    leader.script.add((id, batch) -> {
+      sent.add(batch);
+      throw new IllegalStateException("killed");
+    });
     assertThat(incident.produce().status()).isNotZero();
     return () -> leader.write(PAY, sent.get(0));
   }
@@ -186,11 +183,10 @@ final class RestoreTrafficTest extends RestoreFixture {
   @Test
   void values_too_large_for_memory_are_fetched_again() {
     incident.lose(plain(0, 10, "x=x1"));
-    beforeNextBatch(
-        () ->
-            incident.leaderGets(
-                transactional(9, 10, 7, "big=" + "b".repeat(17 << 20) + " x=x2"),
-                marker(9, 12, 7, ControlRecordType.COMMIT)));
+    beforeNextBatch(() ->
+        incident.leaderGets(
+            transactional(9, 10, 7, "big=" + "b".repeat(17 << 20) + " x=x2"),
+            marker(9, 12, 7, ControlRecordType.COMMIT)));
 
     incident.produce();
     assertThat(incident.restored()).isEqualTo("x1 x2");
@@ -306,10 +302,8 @@ final class RestoreTrafficTest extends RestoreFixture {
     leader.config.put("max.message.bytes", "400");
     incident.lose(plain(0, 10, "x=x1 y=y1 x=x2"));
     leader.script.add(leader::write);
-    beforeNextBatch(
-        () ->
-            incident.leaderGets(
-                withHeaders(9, 11, "x", "x3", leader.produced(PAY).get(0).headers())));
+    beforeNextBatch(() ->
+        incident.leaderGets(withHeaders(9, 11, "x", "x3", leader.produced(PAY).get(0).headers())));
 
     assertThat(incident.produce().status()).isZero();
     assertThat(incident.restored()).isEqualTo("x1 y1");
@@ -417,11 +411,10 @@ final class RestoreTrafficTest extends RestoreFixture {
     leader.config.put("max.message.bytes", "400");
     incident.lose(plain(0, 10, "x=x1 y=y1 z=z1"));
     leader.script.add(leader::write);
-    leader.script.add(
-        (id, batch) -> {
-          write("y=y2");
-          throw new TopicClient.Failure(Answer.Status.UNKNOWN, "NETWORK_EXCEPTION", "no response");
-        });
+    leader.script.add((id, batch) -> {
+      write("y=y2");
+      throw new TopicClient.Failure(Answer.Status.UNKNOWN, "NETWORK_EXCEPTION", "no response");
+    });
 
     assertThat(incident.produce().status()).isZero();
     assertThat(incident.restored()).isEqualTo("x1 z1");

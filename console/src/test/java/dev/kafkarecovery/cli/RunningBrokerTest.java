@@ -123,11 +123,10 @@ final class RunningBrokerTest {
 
   @Test
   void typed_shell_finds_it_and_the_next_console_finds_it_without_its_process() throws Exception {
-    console(
-        console -> {
-          console.press("p", "^u", SHELL, "enter", "n");
-          await(console, "for broker 903");
-        });
+    console(console -> {
+      console.press("p", "^u", SHELL, "enter", "n");
+      await(console, "for broker 903");
+    });
     assertThat(remembered()).hasSize(1);
     stopBroker();
 
@@ -152,9 +151,7 @@ final class RunningBrokerTest {
 
   @Test
   void typed_shell_that_fails_gives_its_reason() {
-    console(
-        console ->
-            assertThat(console.press("p", "^u", "ls /no-such-{host}", "enter"))
-                .contains("Host b1"));
+    console(console ->
+        assertThat(console.press("p", "^u", "ls /no-such-{host}", "enter")).contains("Host b1"));
   }
 }

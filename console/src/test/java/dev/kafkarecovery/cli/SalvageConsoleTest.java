@@ -140,10 +140,9 @@ final class SalvageConsoleTest {
   @Test
   void failed_restore_stays_on_the_screen_and_in_the_exit_status() throws Exception {
     incident.lose(plain(0, 10, "a"));
-    incident.leader.script.add(
-        (id, batch) -> {
-          throw new TopicClient.Failure(Answer.Status.REFUSED, "INVALID_RECORD", "refused");
-        });
+    incident.leader.script.add((id, batch) -> {
+      throw new TopicClient.Failure(Answer.Status.REFUSED, "INVALID_RECORD", "refused");
+    });
     HeadlessConsole console = incident.rig.console();
     console.select("1 saved record");
 

@@ -230,12 +230,11 @@ final class SalvageIT {
             lab.brokerIds().stream()
                 .filter(id -> lab.replicaLog(id, one.topic(), one.partition()).isPresent())
                 .max(
-                    Comparator.comparing(
-                        id -> {
-                          ReplicaLog log =
-                              lab.replicaLog(id, one.topic(), one.partition()).orElseThrow();
-                          return log.lastWrittenEpoch() * 1_000_000L + log.logEndOffset();
-                        }))
+                    Comparator.comparing(id -> {
+                      ReplicaLog log =
+                          lab.replicaLog(id, one.topic(), one.partition()).orElseThrow();
+                      return log.lastWrittenEpoch() * 1_000_000L + log.logEndOffset();
+                    }))
                 .orElseThrow();
         List<LogBatch> lost =
             new ArrayList<>(lab.replicaBatches(newest, one.topic(), one.partition()));

@@ -62,13 +62,12 @@ final class SaveParityTest {
         (rig, disk) -> {
           put(rig, disk, partition("alone", 0).onDisk(3, "0:20").isr(3));
           rig.cluster.damage(new TopicPartition("alone", 0), 3, 5);
-          rig.cluster.logs(
-              (id, broker, offset, bytes) -> {
-                long intact = offset == 5 ? 6 : offset;
-                return Observed.known(
-                    new LogChunk(
-                        RestoreRig.plain(0, intact, "a").buffer(), offset == 5 ? intact : 0, 20));
-              });
+          rig.cluster.logs((id, broker, offset, bytes) -> {
+            long intact = offset == 5 ? 6 : offset;
+            return Observed.known(
+                new LogChunk(
+                    RestoreRig.plain(0, intact, "a").buffer(), offset == 5 ? intact : 0, 20));
+          });
         },
         LED,
         "alone-0 on 3 from 5");

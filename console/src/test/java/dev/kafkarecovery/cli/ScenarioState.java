@@ -221,12 +221,11 @@ final class ScenarioState {
 
   private void killAfterRace(String record) {
     FakeTopics leader = cluster.topicClient();
-    leader.script.add(
-        (id, batch) -> {
-          leader.put(id, RestoreRig.plain(leader.leaderEpoch, leader.end(id), record));
-          leader.write(id, batch);
-          throw new IllegalStateException("killed");
-        });
+    leader.script.add((id, batch) -> {
+      leader.put(id, RestoreRig.plain(leader.leaderEpoch, leader.end(id), record));
+      leader.write(id, batch);
+      throw new IllegalStateException("killed");
+    });
   }
 
   private void corrupt(TopicPartition id, Map<String, String> options) {
@@ -240,16 +239,13 @@ final class ScenarioState {
   }
 
   private void hole(Map<String, String> options) {
-    cluster.logs(
-        (id, broker, offset, bytes) -> {
-          boolean skipped =
-              broker == number(options, "broker", -1) && offset == number(options, "offset", 0);
-          return Observed.known(
-              new LogChunk(
-                  RestoreRig.plain(0, skipped ? offset + 1 : offset, "a").buffer(),
-                  0,
-                  Long.MAX_VALUE));
-        });
+    cluster.logs((id, broker, offset, bytes) -> {
+      boolean skipped =
+          broker == number(options, "broker", -1) && offset == number(options, "offset", 0);
+      return Observed.known(
+          new LogChunk(
+              RestoreRig.plain(0, skipped ? offset + 1 : offset, "a").buffer(), 0, Long.MAX_VALUE));
+    });
   }
 
   private void voters(List<String> voters) {

@@ -233,12 +233,11 @@ final class SimulatedPartition {
   /** Retention moves the log start of the ISR to an offset within the leader's log. */
   void deleteBefore(long offset) {
     Instant newest = records(leader).get((int) (offset - 1 - log(leader).start())).at();
-    written.forEach(
-        (entry, record) -> {
-          if (entry.offset() < offset || record.at().isBefore(newest)) {
-            expired.add(record.value());
-          }
-        });
+    written.forEach((entry, record) -> {
+      if (entry.offset() < offset || record.at().isBefore(newest)) {
+        expired.add(record.value());
+      }
+    });
     log(leader).deleteBefore(offset);
     replicate();
   }

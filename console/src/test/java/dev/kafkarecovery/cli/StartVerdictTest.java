@@ -382,10 +382,9 @@ final class StartVerdictTest {
   void emptied_log_is_moved_aside_only_once_its_partition_has_a_leader() throws IOException {
     Partitions orders = partition("orders", 0).alive(2, "0:10 2:40").onDisk(3, 20, "").dead(4);
     broker.put(orders.isr(4).passedOn(2)).startAt(20);
-    broker.rig.fake.logs(
-        (id, from, offset, bytes) ->
-            Observed.known(
-                new LogChunk(RestoreRig.plain(offset < 10 ? 0 : 2, offset, "a").buffer(), 0, 40)));
+    broker.rig.fake.logs((id, from, offset, bytes) ->
+        Observed.known(
+            new LogChunk(RestoreRig.plain(offset < 10 ? 0 : 2, offset, "a").buffer(), 0, 40)));
     Rig.Run save = broker.rig.verb("save", "@saved", "--log-dirs=3=" + broker.disk.directory);
     assertThat(save.status()).as("%s", save).isZero();
 
@@ -401,13 +400,12 @@ final class StartVerdictTest {
   @CsvSource({"20, KEEP_DOWN", "30, SAFE"})
   void log_that_was_seen_to_skip_records_stays_down_after_another_outage(long start, String verdict)
       throws IOException {
-    broker.rig.fake.logs(
-        (id, from, offset, bytes) ->
-            Observed.known(
-                new LogChunk(
-                    RestoreRig.plain(2, Math.max(offset, from == 3 ? 20 : 0), "a").buffer(),
-                    from == 3 ? 20 : 0,
-                    40)));
+    broker.rig.fake.logs((id, from, offset, bytes) ->
+        Observed.known(
+            new LogChunk(
+                RestoreRig.plain(2, Math.max(offset, from == 3 ? 20 : 0), "a").buffer(),
+                from == 3 ? 20 : 0,
+                40)));
     broker.rig.fake.put(partition("orders", 0).dead(2).alive(3, 20, "").isr(2));
     broker.check();
     broker.rig.fake.put(

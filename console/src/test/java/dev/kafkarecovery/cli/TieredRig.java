@@ -64,20 +64,18 @@ final class TieredRig {
   void offline(String epochs, long localStart, MemoryRecords... local) {
     FakeLogs.Log log = logs.log(PAY, 3).skip((int) localStart);
     Stream.of(local).forEach(log::batch);
-    incident.rig.cluster.logs(
-        (id, broker, offset, bytes) ->
-            id.equals(PAY) && broker == 3 && offset < localStart
-                ? Observed.known(new LogChunk(ByteBuffer.allocate(0), localStart, Long.MAX_VALUE))
-                : logs.readLog(id, "", broker, offset, bytes, Duration.ZERO));
+    incident.rig.cluster.logs((id, broker, offset, bytes) ->
+        id.equals(PAY) && broker == 3 && offset < localStart
+            ? Observed.known(new LogChunk(ByteBuffer.allocate(0), localStart, Long.MAX_VALUE))
+            : logs.readLog(id, "", broker, offset, bytes, Duration.ZERO));
     incident.rig.cluster.put(pay().alive(1, "0:10").onDisk(3, epochs).isr(3));
     incident.rig.cluster.change(
         PAY,
         state ->
-            state.mapReplicas(
-                one ->
-                    one.broker() == 3
-                        ? one.withLog(one.log().map(all -> all.offloadedBefore(localStart)))
-                        : one));
+            state.mapReplicas(one ->
+                one.broker() == 3
+                    ? one.withLog(one.log().map(all -> all.offloadedBefore(localStart)))
+                    : one));
   }
 
   Upload upload(MemoryRecords... batches) {

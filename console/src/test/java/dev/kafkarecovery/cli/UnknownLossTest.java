@@ -63,12 +63,11 @@ final class UnknownLossTest extends RestoreFixture {
     new DiskFolder(rig.folder().resolve("data"), 3, FakeCluster.ID)
         .log(offline.build())
         .fill(0, 50);
-    rig.cluster.logs(
-        (id, broker, offset, bytes) -> {
-          long first = offset == 20 ? 30 : offset;
-          return Observed.known(
-              new LogChunk(RestoreRig.plain(0, first, "a").buffer(), offset == 20 ? first : 0, 50));
-        });
+    rig.cluster.logs((id, broker, offset, bytes) -> {
+      long first = offset == 20 ? 30 : offset;
+      return Observed.known(
+          new LogChunk(RestoreRig.plain(0, first, "a").buffer(), offset == 20 ? first : 0, 50));
+    });
 
     JsonNode sum = sum("save @saved --log-dirs 3=@data");
 

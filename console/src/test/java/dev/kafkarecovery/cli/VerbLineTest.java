@@ -34,13 +34,13 @@ final class VerbLineTest {
       delimiter = '|',
       textBlock =
           """
-      --cluster check                         | CONSOLE  | --cluster check
-      --cluster elect check                   | CHECK    | --cluster elect
-      --yes repair --cluster=a offsets        | OFFSETS  | --yes --cluster=a
-      save --journal segments dir             | SAVE     | --journal segments dir
-      save --verbose segments --dismiss       | SEGMENTS | --verbose --dismiss
-      --output json restore report            | RESTORE  | --output json report
-      """)
+          --cluster check                         | CONSOLE  | --cluster check
+          --cluster elect check                   | CHECK    | --cluster elect
+          --yes repair --cluster=a offsets        | OFFSETS  | --yes --cluster=a
+          save --journal segments dir             | SAVE     | --journal segments dir
+          save --verbose segments --dismiss       | SEGMENTS | --verbose --dismiss
+          --output json restore report            | RESTORE  | --output json report
+          """)
   void options_stand_on_either_side_of_the_verb(String typed, Verb verb, String rest) {
     VerbLine line = VerbLine.parse(typed.split(" ", -1));
     assertThat(line.verb()).contains(verb);
@@ -84,30 +84,30 @@ final class VerbLineTest {
       delimiter = '|',
       textBlock =
           """
-      chekc                                              | kafka-recovery check
-      repair ofsets                                      | kafka-recovery repair offsets
-      transactions                                       | kafka-recovery repair transactions
-      produce dir                                        | kafka-recovery restore
-      --bootstrap-sever b:1 check                        | --bootstrap-server
-      elect --lost-broker 3                              | --lost-brokers
-      save list                                          | kafka-recovery saved list
-      --show-replica-info                                | partitions
-      repair                                             | repair min-isr
-      --broker-shell login hunter check                  | --broker-shell
-      check --broker-shell login -p hunter               | --broker-shell
-      check --yes                                        | --yes
-      save dir --yes                                     | --yes
-      partitions --max-loss 0                            | --max-loss
-      plan @p --salvage-dir @s                           | --salvage-dir
-      elect --json-version 1                             | --json-version
-      restore @s --skip-abandoned                        | --skip-abandoned
-      repair replicas --recreate 2 --salvage-dir @s      | --salvage-dir
-      repair replicas --export @p --throttle 1MiB        | --throttle
-      partitions --snapshot @s --broker-shell env        | --broker-shell
-      partitions --overwrite --bootstrap-server b:1      | --overwrite
-      report --from-journals --bootstrap-server b:1      | --bootstrap-server has
-      check --kube-context prod --bootstrap-server b:1   | --kube-context
-      """)
+          chekc                                              | kafka-recovery check
+          repair ofsets                                      | kafka-recovery repair offsets
+          transactions                                       | kafka-recovery repair transactions
+          produce dir                                        | kafka-recovery restore
+          --bootstrap-sever b:1 check                        | --bootstrap-server
+          elect --lost-broker 3                              | --lost-brokers
+          save list                                          | kafka-recovery saved list
+          --show-replica-info                                | partitions
+          repair                                             | repair min-isr
+          --broker-shell login hunter check                  | --broker-shell
+          check --broker-shell login -p hunter               | --broker-shell
+          check --yes                                        | --yes
+          save dir --yes                                     | --yes
+          partitions --max-loss 0                            | --max-loss
+          plan @p --salvage-dir @s                           | --salvage-dir
+          elect --json-version 1                             | --json-version
+          restore @s --skip-abandoned                        | --skip-abandoned
+          repair replicas --recreate 2 --salvage-dir @s      | --salvage-dir
+          repair replicas --export @p --throttle 1MiB        | --throttle
+          partitions --snapshot @s --broker-shell env        | --broker-shell
+          partitions --overwrite --bootstrap-server b:1      | --overwrite
+          report --from-journals --bootstrap-server b:1      | --bootstrap-server has
+          check --kube-context prod --bootstrap-server b:1   | --kube-context
+          """)
   void a_mistake_is_refused_with_what_was_meant(String typed, String named) {
     Rig.Run run = rig.verb(typed);
     assertThat(run.status()).isEqualTo(2);
@@ -151,12 +151,12 @@ final class VerbLineTest {
       quoteCharacter = '`',
       textBlock =
           """
-      repair offsets --group='kafka-recovery check' | kafka-repair offsets --group='kafka-recovery check'
-      elect --path-to-json-file 'a $1' --yes | kafka-unclean-recovery.sh --path-to-json-file 'a $1' --automated-recovery --yes
-      save segments-2 --differences | kafka-salvage collect segments-2 --differences
-      save segments --dismiss | kafka-salvage segments --dismiss
-      restore 'a b' --into-source-topic | kafka-salvage produce 'a b' --into-source-topic --skip-abandoned --skip-possibly-resent --skip-open-transactions
-      """)
+          repair offsets --group='kafka-recovery check' | kafka-repair offsets --group='kafka-recovery check'
+          elect --path-to-json-file 'a $1' --yes | kafka-unclean-recovery.sh --path-to-json-file 'a $1' --automated-recovery --yes
+          save segments-2 --differences | kafka-salvage collect segments-2 --differences
+          save segments --dismiss | kafka-salvage segments --dismiss
+          restore 'a b' --into-source-topic | kafka-salvage produce 'a b' --into-source-topic --skip-abandoned --skip-possibly-resent --skip-open-transactions
+          """)
   void released_json_has_the_released_command(String verb, String released) {
     assertThat(LegacyCommandNames.ofCommand("bin/kafka-recovery " + verb))
         .isEqualTo("bin/" + released);

@@ -221,11 +221,9 @@ final class AdviceCluster {
         "the partitions' states",
         () -> {
           describe(partitions)
-              .forEach(
-                  (partition, info) ->
-                      states.put(
-                          partition,
-                          info.leader() + " of " + new TreeSet<>(Topics.ids(info.isr()))));
+              .forEach((partition, info) ->
+                  states.put(
+                      partition, info.leader() + " of " + new TreeSet<>(Topics.ids(info.isr()))));
           return !states.isEmpty();
         });
     return states;

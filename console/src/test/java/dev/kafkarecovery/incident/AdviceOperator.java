@@ -326,9 +326,8 @@ final class AdviceOperator {
     environment.put("XDG_CACHE_HOME", folder.resolve("cache").toString());
     draw.limits()
         .budget()
-        .ifPresent(
-            bytes ->
-                environment.put("KAFKA_RECOVERY_OPTS", "-Dkafka.recovery.verify.bytes=" + bytes));
+        .ifPresent(bytes ->
+            environment.put("KAFKA_RECOVERY_OPTS", "-Dkafka.recovery.verify.bytes=" + bytes));
     return transcript.run("$ " + command, words, environment);
   }
 

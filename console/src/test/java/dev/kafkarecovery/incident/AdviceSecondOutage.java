@@ -121,12 +121,11 @@ final class AdviceSecondOutage {
     List<TopicPartition> partitions = new ArrayList<>();
     cluster
         .describe(AdviceTopic.PAYMENTS.partitions(draw))
-        .forEach(
-            (partition, info) -> {
-              if (info.leader() != null && Topics.ids(info.isr()).contains(broker)) {
-                partitions.add(partition);
-              }
-            });
+        .forEach((partition, info) -> {
+          if (info.leader() != null && Topics.ids(info.isr()).contains(broker)) {
+            partitions.add(partition);
+          }
+        });
     return partitions;
   }
 

@@ -165,13 +165,12 @@ final class BreakableBroker implements AutoCloseable {
   void write() throws InterruptedException {
     clients()
         .write(PARTITIONS, 5)
-        .forEach(
-            (id, first) -> {
-              Map<Long, String> records = acknowledged.computeIfAbsent(id, any -> new HashMap<>());
-              for (long offset = first; offset < first + 5; offset++) {
-                assertThat(records.put(offset, "new")).as("a reused offset of %s", id).isNull();
-              }
-            });
+        .forEach((id, first) -> {
+          Map<Long, String> records = acknowledged.computeIfAbsent(id, any -> new HashMap<>());
+          for (long offset = first; offset < first + 5; offset++) {
+            assertThat(records.put(offset, "new")).as("a reused offset of %s", id).isNull();
+          }
+        });
   }
 
   void assertAllRecordsAreRead() {

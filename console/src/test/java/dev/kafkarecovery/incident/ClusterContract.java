@@ -109,12 +109,11 @@ abstract class ClusterContract {
   Map<TopicPartition, Integer> leaders() throws Exception {
     Map<TopicPartition, Integer> leaders = new HashMap<>();
     described()
-        .forEach(
-            (id, info) -> {
-              if (info.leader() != null && !info.leader().isEmpty()) {
-                leaders.put(id, info.leader().id());
-              }
-            });
+        .forEach((id, info) -> {
+          if (info.leader() != null && !info.leader().isEmpty()) {
+            leaders.put(id, info.leader().id());
+          }
+        });
     return leaders;
   }
 

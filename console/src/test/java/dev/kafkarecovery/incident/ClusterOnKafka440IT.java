@@ -310,11 +310,8 @@ final class ClusterOnKafka440IT extends ClusterContract {
     Map<String, Set<TopicPartition>> results = new HashMap<>();
     document
         .get("results")
-        .forEach(
-            one ->
-                results
-                    .computeIfAbsent(one.get("code").asText(), any -> new TreeSet<>())
-                    .add(id(one)));
+        .forEach(one ->
+            results.computeIfAbsent(one.get("code").asText(), any -> new TreeSet<>()).add(id(one)));
     return results;
   }
 }

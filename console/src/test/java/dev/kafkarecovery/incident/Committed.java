@@ -52,10 +52,9 @@ record Committed(String key, @Nullable String value) {
           () -> {
             consumer
                 .poll(Duration.ofMillis(100))
-                .forEach(
-                    record ->
-                        read.get(new TopicPartition(record.topic(), record.partition()))
-                            .add(new Committed(record.key(), record.value())));
+                .forEach(record ->
+                    read.get(new TopicPartition(record.topic(), record.partition()))
+                        .add(new Committed(record.key(), record.value())));
             return partitions.stream()
                 .allMatch(id -> consumer.position(id) >= ends.get(id).offset());
           });
@@ -79,12 +78,10 @@ record Committed(String key, @Nullable String value) {
           new ObjectMapper().readTree(reports.iterator().next().toFile()).get("topics")) {
         topic
             .get("balances")
-            .forEach(
-                one ->
-                    balances.put(
-                        new TopicPartition(
-                            topic.get("topic").asText(), one.get("partition").asInt()),
-                        one));
+            .forEach(one ->
+                balances.put(
+                    new TopicPartition(topic.get("topic").asText(), one.get("partition").asInt()),
+                    one));
       }
     }
     return balances;

@@ -206,14 +206,13 @@ final class ConnectIT {
 
   private void awaitPosition(ConnectWorker worker) throws Exception {
     long size = Files.size(folder.resolve("in"));
-    ClusterContract.soon(
-        () ->
-            assertThat(
-                    worker
-                        .rest("GET", "/connectors/source/offsets", "")
-                        .at("/offsets/0/offset/position")
-                        .asLong())
-                .isEqualTo(size));
+    ClusterContract.soon(() ->
+        assertThat(
+                worker
+                    .rest("GET", "/connectors/source/offsets", "")
+                    .at("/offsets/0/offset/position")
+                    .asLong())
+            .isEqualTo(size));
   }
 
   private static List<String> lines(int first, int last) {

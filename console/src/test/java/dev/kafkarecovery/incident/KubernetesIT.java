@@ -102,13 +102,10 @@ final class KubernetesIT {
     Map<String, Long> ends = new TreeMap<>();
     lab.expected()
         .partitions()
-        .forEach(
-            one ->
-                ends.put(
-                    one.topic() + "-" + one.partition(),
-                    lab.replicaLog(BROKEN, one.topic(), one.partition())
-                        .orElseThrow()
-                        .logEndOffset()));
+        .forEach(one ->
+            ends.put(
+                one.topic() + "-" + one.partition(),
+                lab.replicaLog(BROKEN, one.topic(), one.partition()).orElseThrow().logEndOffset()));
     return ends;
   }
 
@@ -142,14 +139,13 @@ final class KubernetesIT {
 
       ClusterContract.soon(() -> assertThat(operator.records()).containsAllEntriesOf(written));
       String java = shell.java();
-      ClusterContract.soon(
-          () -> {
-            for (int look = 0; look < 100; look++) {
-              assertThat(Shell.sh("pgrep -P " + java).lines().count())
-                  .isLessThanOrEqualTo(lab.brokerIds().size() + 2);
-              Shell.pause();
-            }
-          });
+      ClusterContract.soon(() -> {
+        for (int look = 0; look < 100; look++) {
+          assertThat(Shell.sh("pgrep -P " + java).lines().count())
+              .isLessThanOrEqualTo(lab.brokerIds().size() + 2);
+          Shell.pause();
+        }
+      });
       List<String> children = Shell.sh("pgrep -P " + java).lines().toList();
       assertThat(shell.type("q").await("status=0").screen()).contains("pause-reconciliation-");
       ClusterContract.soon(() -> assertThat(operator.helpers()).isEmpty());
@@ -287,10 +283,8 @@ final class KubernetesIT {
       List<String> children = Shell.sh("pgrep -P " + shell.java()).lines().toList();
       var unused = Shell.sh("kill -9 " + shell.java());
       shell.await("status=137");
-      ClusterContract.soon(
-          () ->
-              assertThat(children)
-                  .noneMatch(pid -> ProcessHandle.of(Long.parseLong(pid)).isPresent()));
+      ClusterContract.soon(() ->
+          assertThat(children).noneMatch(pid -> ProcessHandle.of(Long.parseLong(pid)).isPresent()));
     }
   }
 

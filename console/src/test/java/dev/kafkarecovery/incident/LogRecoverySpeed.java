@@ -125,10 +125,9 @@ final class LogRecoverySpeed {
         () ->
             topics
                 .describe()
-                .filter(
-                    all ->
-                        all.values().stream()
-                            .allMatch(info -> info.leader() != null && info.isr().size() >= 2))
+                .filter(all ->
+                    all.values().stream()
+                        .allMatch(info -> info.leader() != null && info.isr().size() >= 2))
                 .isPresent());
     new Writer(lab.bootstrapServers())
         .write(partitions.stream().collect(Collectors.toMap(id -> id, id -> 1)));

@@ -110,11 +110,9 @@ final class LostQuorumIT {
       Map<TopicPartition, Long> survived = new HashMap<>();
       starts
           .keySet()
-          .forEach(
-              id ->
-                  survived.put(
-                      id,
-                      lab.replicaLog(1, id.topic(), id.partition()).orElseThrow().logEndOffset()));
+          .forEach(id ->
+              survived.put(
+                  id, lab.replicaLog(1, id.topic(), id.partition()).orElseThrow().logEndOffset()));
       for (String disk :
           List.of("broker-2/metadata", "broker-2/logs-1", "broker-3/metadata", "broker-3/logs-1")) {
         Files.move(lab.dir().resolve(disk), lab.dir().resolve(disk + ".lost"));
@@ -134,12 +132,11 @@ final class LostQuorumIT {
       operator.finish();
       new StockClients(lab, lab.brokerIds(), Duration.ofSeconds(60))
           .read(starts)
-          .forEach(
-              (id, records) ->
-                  assertThat((long) records.size())
-                      .as("%s", id)
-                      .isPositive()
-                      .isEqualTo(survived.get(id)));
+          .forEach((id, records) ->
+              assertThat((long) records.size())
+                  .as("%s", id)
+                  .isPositive()
+                  .isEqualTo(survived.get(id)));
     }
   }
 

@@ -15,7 +15,8 @@ final class PipedLogIT {
       """
       [2026-03-02 04:11:03,000] INFO [BrokerServer id=3] Starting broker (kafka.server.BrokerServer)
       [2026-03-02 04:11:07,412] ERROR Exiting Kafka due to fatal exception during startup. (kafka.Kafka$)
-      java.lang.OutOfMemoryError: Metaspace""";
+      java.lang.OutOfMemoryError: Metaspace\
+      """;
 
   @TempDir private Path folder;
 

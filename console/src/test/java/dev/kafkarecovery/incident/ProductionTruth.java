@@ -72,9 +72,8 @@ final class ProductionTruth {
             .distinct()
             .toList();
     assertThat(lab.admin().describeConfigs(all).all().get())
-        .allSatisfy(
-            (topic, config) ->
-                assertThat(config.get("min.insync.replicas").value()).isEqualTo("2"));
+        .allSatisfy((topic, config) ->
+            assertThat(config.get("min.insync.replicas").value()).isEqualTo("2"));
     assertThat(lab.admin().describeCluster().nodes().get())
         .extracting(Node::rack)
         .containsExactlyInAnyOrder("rack-1", "rack-2");
@@ -86,15 +85,14 @@ final class ProductionTruth {
   }
 
   void assertLeaders() throws Exception {
-    ClusterContract.soon(
-        () -> {
-          Map<TopicPartition, Integer> now = new HashMap<>();
-          topics
-              .describe()
-              .orElse(Map.of())
-              .forEach((id, info) -> now.put(id, info.leader() == null ? -1 : info.leader().id()));
-          assertThat(now).containsExactlyInAnyOrderEntriesOf(leaders);
-        });
+    ClusterContract.soon(() -> {
+      Map<TopicPartition, Integer> now = new HashMap<>();
+      topics
+          .describe()
+          .orElse(Map.of())
+          .forEach((id, info) -> now.put(id, info.leader() == null ? -1 : info.leader().id()));
+      assertThat(now).containsExactlyInAnyOrderEntriesOf(leaders);
+    });
   }
 
   /**

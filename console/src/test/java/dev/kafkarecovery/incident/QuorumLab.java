@@ -149,18 +149,17 @@ final class QuorumLab implements AutoCloseable {
       return;
     }
     long committed = lab.admin().describeMetadataQuorum().quorumInfo().get().highWatermark();
-    ClusterContract.soon(
-        () -> {
-          QuorumInfo quorum = lab.admin().describeMetadataQuorum().quorumInfo().get();
-          assertThat(Stream.concat(quorum.voters().stream(), quorum.observers().stream()))
-              .filteredOn(node -> node.logEndOffset() >= committed)
-              .map(QuorumInfo.ReplicaState::replicaId)
-              .containsAll(lab.brokerIds().stream().filter(lab::isRunning).toList());
-          long fetchTimeout = System.currentTimeMillis() - 5_000;
-          assertThat(quorum.voters())
-              .filteredOn(voter -> !lab.isRunning(voter.replicaId()))
-              .allMatch(voter -> voter.lastFetchTimestamp().orElse(0) < fetchTimeout);
-        });
+    ClusterContract.soon(() -> {
+      QuorumInfo quorum = lab.admin().describeMetadataQuorum().quorumInfo().get();
+      assertThat(Stream.concat(quorum.voters().stream(), quorum.observers().stream()))
+          .filteredOn(node -> node.logEndOffset() >= committed)
+          .map(QuorumInfo.ReplicaState::replicaId)
+          .containsAll(lab.brokerIds().stream().filter(lab::isRunning).toList());
+      long fetchTimeout = System.currentTimeMillis() - 5_000;
+      assertThat(quorum.voters())
+          .filteredOn(voter -> !lab.isRunning(voter.replicaId()))
+          .allMatch(voter -> voter.lastFetchTimestamp().orElse(0) < fetchTimeout);
+    });
   }
 
   /** The epoch of the last batch in the first segment of a node's metadata log. */

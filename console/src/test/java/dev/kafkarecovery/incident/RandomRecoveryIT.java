@@ -137,11 +137,10 @@ final class RandomRecoveryIT {
       VerbOperator operator = new VerbOperator(state, lab, Set.of());
       String shell = "--broker-shell '%s'".formatted(lab.line().access().brokerShell());
       FutureTask<Tool.Run> election =
-          new FutureTask<>(
-              () ->
-                  operator.run(
-                      "bin/kafka-recovery elect --topic %s --yes --salvage-dir %s/saved --bootstrap-server %s %s"
-                          .formatted(topic, state, lab.bootstrapServers(), shell)));
+          new FutureTask<>(() ->
+              operator.run(
+                  "bin/kafka-recovery elect --topic %s --yes --salvage-dir %s/saved --bootstrap-server %s %s"
+                      .formatted(topic, state, lab.bootstrapServers(), shell)));
       long received = lab.line().bytesReceived();
       new Thread(election).start();
       while (!election.isDone() && !reached(moment, state, received)) {
@@ -165,12 +164,11 @@ final class RandomRecoveryIT {
           recovery.reported().map(NetSum::text).orElse("no sum"));
       List<Integer> all = IntStream.range(0, written).boxed().toList();
       Committed.read(lab, partitions)
-          .forEach(
-              (id, records) ->
-                  assertThat(records)
-                      .as("%s", id)
-                      .map(record -> number(record.value()))
-                      .containsExactlyInAnyOrderElementsOf(all));
+          .forEach((id, records) ->
+              assertThat(records)
+                  .as("%s", id)
+                  .map(record -> number(record.value()))
+                  .containsExactlyInAnyOrderElementsOf(all));
       assertThat(group.values())
           .isNotEmpty()
           .map(RandomRecoveryIT::number)

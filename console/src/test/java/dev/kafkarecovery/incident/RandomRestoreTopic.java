@@ -134,10 +134,9 @@ final class RandomRestoreTopic {
 
   private List<Committed> written(TopicPartition id, Phase... phases) {
     return Stream.of(phases)
-        .flatMap(
-            phase ->
-                committed.stream()
-                    .filter(one -> one.partition() == id.partition() && one.phase() == phase))
+        .flatMap(phase ->
+            committed.stream()
+                .filter(one -> one.partition() == id.partition() && one.phase() == phase))
         .map(Written::record)
         .toList();
   }
@@ -146,44 +145,42 @@ final class RandomRestoreTopic {
   void assertPrefix(Lab lab) throws Exception {
     if (!compacted) {
       Committed.read(lab, partitions)
-          .forEach(
-              (id, read) ->
-                  assertThat(
-                          written(id, Phase.REPLICATED, Phase.AFTER_ELECTION, Phase.LOST).stream()
-                              .limit(read.size())
-                              .toList())
-                      .as("%s", id)
-                      .isEqualTo(read));
+          .forEach((id, read) ->
+              assertThat(
+                      written(id, Phase.REPLICATED, Phase.AFTER_ELECTION, Phase.LOST).stream()
+                          .limit(read.size())
+                          .toList())
+                  .as("%s", id)
+                  .isEqualTo(read));
     }
   }
 
   void assertRestored(Lab lab, Map<TopicPartition, JsonNode> balances) throws Exception {
     Committed.read(lab, partitions)
-        .forEach(
-            (id, read) -> {
-              JsonNode balance = balances.get(id);
-              if (compacted) {
-                assertThat(Committed.table(read))
-                    .as("%s", id)
-                    .isEqualTo(Committed.table(written(id, Phase.values())));
-                assertThat(read.stream().filter(one -> one.value() != null))
-                    .doesNotHaveDuplicates()
-                    .isSubsetOf(written(id, Phase.values()));
-              } else {
-                assertThat(read)
-                    .as("%s", id)
-                    .isEqualTo(written(id, Phase.REPLICATED, Phase.AFTER_ELECTION, Phase.LOST));
-                assertThat(
-                        balance.findParents("fate").stream()
-                            .filter(range -> range.get("fate").asText().equals("RESTORED"))
-                            .mapToInt(range -> range.get("records").asInt())
-                            .sum())
-                    .as("%s: %s", id, balance)
-                    .isEqualTo(written(id, Phase.LOST).size());
-              }
-              assertThat(balance.findValuesAsText("fate")).doesNotContain("PENDING");
-              assertThat(balance.get("gone")).as("%s", id).isEmpty();
-              assertThat(balance.get("interrupted").asBoolean()).isFalse();
-            });
+        .forEach((id, read) -> {
+          JsonNode balance = balances.get(id);
+          if (compacted) {
+            assertThat(Committed.table(read))
+                .as("%s", id)
+                .isEqualTo(Committed.table(written(id, Phase.values())));
+            assertThat(read.stream().filter(one -> one.value() != null))
+                .doesNotHaveDuplicates()
+                .isSubsetOf(written(id, Phase.values()));
+          } else {
+            assertThat(read)
+                .as("%s", id)
+                .isEqualTo(written(id, Phase.REPLICATED, Phase.AFTER_ELECTION, Phase.LOST));
+            assertThat(
+                    balance.findParents("fate").stream()
+                        .filter(range -> range.get("fate").asText().equals("RESTORED"))
+                        .mapToInt(range -> range.get("records").asInt())
+                        .sum())
+                .as("%s: %s", id, balance)
+                .isEqualTo(written(id, Phase.LOST).size());
+          }
+          assertThat(balance.findValuesAsText("fate")).doesNotContain("PENDING");
+          assertThat(balance.get("gone")).as("%s", id).isEmpty();
+          assertThat(balance.get("interrupted").asBoolean()).isFalse();
+        });
   }
 }

@@ -73,21 +73,19 @@ final class RepairTruth implements AutoCloseable {
         wanted.putAll(StoredCommits.read(lab, leader, id));
       }
     }
-    wanted.forEach(
-        (group, commits) ->
-            commits.replaceAll(
-                (id, offset) -> {
-                  long valid =
-                      offline.containsKey(id)
-                          ? divergence(offline.get(id))
-                          : lab.replicaLog(assignments.get(id).get(0), id.topic(), id.partition())
-                              .orElseThrow()
-                              .logEndOffset();
-                  if (offset > valid) {
-                    staleGroups.add(group);
-                  }
-                  return Math.min(offset, valid);
-                }));
+    wanted.forEach((group, commits) ->
+        commits.replaceAll((id, offset) -> {
+          long valid =
+              offline.containsKey(id)
+                  ? divergence(offline.get(id))
+                  : lab.replicaLog(assignments.get(id).get(0), id.topic(), id.partition())
+                      .orElseThrow()
+                      .logEndOffset();
+          if (offset > valid) {
+            staleGroups.add(group);
+          }
+          return Math.min(offset, valid);
+        }));
     assertThat(staleGroups).isNotEmpty().hasSizeLessThan(wanted.size());
   }
 
@@ -150,10 +148,9 @@ final class RepairTruth implements AutoCloseable {
   private void awaitImminentTimeouts() throws Exception {
     Instant soon = Instant.now().plus(Duration.ofMinutes(2));
     while (lab.admin().describeTransactions(abandoned()).all().get().values().stream()
-        .anyMatch(
-            one ->
-                one.transactionStartTimeMs().orElse(0) + one.transactionTimeoutMs()
-                    < soon.toEpochMilli())) {
+        .anyMatch(one ->
+            one.transactionStartTimeMs().orElse(0) + one.transactionTimeoutMs()
+                < soon.toEpochMilli())) {
       assertThat(Instant.now()).as("the coordinator aborts in time").isBefore(soon.plusSeconds(60));
       Shell.pause();
     }
@@ -186,11 +183,10 @@ final class RepairTruth implements AutoCloseable {
   }
 
   void assertRepaired(Path folder) throws Exception {
-    ClusterContract.soon(
-        () -> {
-          admin.assertMoved(assignments, live);
-          assertThat(admin.settings()).containsExactlyElementsOf(settings);
-        });
+    ClusterContract.soon(() -> {
+      admin.assertMoved(assignments, live);
+      assertThat(admin.settings()).containsExactlyElementsOf(settings);
+    });
     Topics topics = new Topics(lab.admin());
     Map<String, Map<TopicPartition, Long>> commits = new TreeMap<>();
     wanted.keySet().forEach(group -> commits.put(group, topics.committed(group)));

@@ -44,13 +44,12 @@ final class RestoredProduction {
             .collect(Collectors.groupingBy(AcknowledgedRecord::topicPartition));
     Map<TopicPartition, JsonNode> balances = Committed.balances(folder);
     Committed.read(lab, acknowledged.keySet())
-        .forEach(
-            (id, read) ->
-                compare(
-                    id,
-                    acknowledged.get(id),
-                    read,
-                    balances.getOrDefault(id, MissingNode.getInstance())));
+        .forEach((id, read) ->
+            compare(
+                id,
+                acknowledged.get(id),
+                read,
+                balances.getOrDefault(id, MissingNode.getInstance())));
   }
 
   private static void compare(

@@ -172,15 +172,14 @@ final class RollingRestartIT {
   private void repeat(String name, Round round) {
     rounds.put(name, 0);
     loops.add(
-        threads.submit(
-            () -> {
-              while (!stopped) {
-                round.run();
-                rounds.merge(name, 1, Integer::sum);
-                Thread.sleep(20);
-              }
-              return null;
-            }));
+        threads.submit(() -> {
+          while (!stopped) {
+            round.run();
+            rounds.merge(name, 1, Integer::sum);
+            Thread.sleep(20);
+          }
+          return null;
+        }));
   }
 
   /** Waits until every client and the check have begun and completed a round. */

@@ -54,9 +54,8 @@ final class ShareGroupsIT {
       String group =
           IntStream.iterate(0, n -> n + 1)
               .mapToObj(n -> "workers-" + n)
-              .filter(
-                  name ->
-                      Utils.abs((name + ":" + topicId + ":0").hashCode()) % 2 == STATE.partition())
+              .filter(name ->
+                  Utils.abs((name + ":" + topicId + ":0").hashCode()) % 2 == STATE.partition())
               .findFirst()
               .orElseThrow();
 

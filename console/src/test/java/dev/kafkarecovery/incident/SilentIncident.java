@@ -141,9 +141,8 @@ final class SilentIncident {
     Files.writeString(
         folder.resolve("input.json"),
         partitions.stream()
-            .map(
-                id ->
-                    "{\"topic\":\"%s\",\"partitions\":[%d]}".formatted(id.topic(), id.partition()))
+            .map(id ->
+                "{\"topic\":\"%s\",\"partitions\":[%d]}".formatted(id.topic(), id.partition()))
             .collect(Collectors.joining(",", "{\"partitions\":[", "]}")));
   }
 
@@ -306,11 +305,10 @@ final class SilentIncident {
 
   private List<TopicPartition> electable(boolean byPlan) {
     return partitions.stream()
-        .filter(
-            id ->
-                byPlan
-                    ? answering.contains(planned.get(id))
-                    : answering.stream().anyMatch(files.get(id)::containsKey))
+        .filter(id ->
+            byPlan
+                ? answering.contains(planned.get(id))
+                : answering.stream().anyMatch(files.get(id)::containsKey))
         .toList();
   }
 

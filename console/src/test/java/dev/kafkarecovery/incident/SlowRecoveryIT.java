@@ -75,12 +75,11 @@ final class SlowRecoveryIT {
         }
       }
       Committed.read(lab, ends.keySet())
-          .forEach(
-              (id, values) ->
-                  assertThat(values)
-                      .as("%s", id)
-                      .doesNotHaveDuplicates()
-                      .hasSize(ends.get(id).intValue()));
+          .forEach((id, values) ->
+              assertThat(values)
+                  .as("%s", id)
+                  .doesNotHaveDuplicates()
+                  .hasSize(ends.get(id).intValue()));
       sum.assertNoLoss();
       assertThat(sum.upperBound()).isFalse();
       assertThat(sum.putBack()).isEqualTo(truncated);

@@ -18,12 +18,14 @@ record StandInKubectl(Path folder) {
       """
       {"metadata": {"name": "c-pool-%d", "labels": {"strimzi.io/kind": "Kafka", "strimzi.io/cluster": "c", "strimzi.io/name": "c-kafka"}},
        "spec": {"nodeName": "n", "containers": [{"name": "kafka", "image": "i:1", "ports": [{"name": "tcp-clients", "containerPort": %s}]}]},
-       "status": {"podIP": "%s", "containerStatuses": [{"name": "kafka", %s}]}}""";
+       "status": {"podIP": "%s", "containerStatuses": [{"name": "kafka", %s}]}}\
+      """;
   private static final String READY = "\"ready\": true, \"state\": {\"running\": {}}";
   private static final String KILLED =
       """
       "restartCount": 4, "state": {"waiting": {"reason": "CrashLoopBackOff"}},
-      "lastState": {"terminated": {"exitCode": 137, "reason": "OOMKilled"}}""";
+      "lastState": {"terminated": {"exitCode": 137, "reason": "OOMKilled"}}\
+      """;
   private static final String SCRIPT =
       """
       #!/bin/sh

@@ -66,11 +66,10 @@ final class StreamsCountsIT {
             Map.of("cleanup.policy", "compact"),
             NAME + "-pages-repartition",
             Map.of("retention.ms", "-1"));
-    topics.forEach(
-        (topic, config) -> {
-          boolean loses = Stream.of(cut.split(" ")).anyMatch(topic::endsWith);
-          cluster.topics().create(topic, List.of(loses ? List.of(3, 2) : List.of(1)), config);
-        });
+    topics.forEach((topic, config) -> {
+      boolean loses = Stream.of(cut.split(" ")).anyMatch(topic::endsWith);
+      cluster.topics().create(topic, List.of(loses ? List.of(3, 2) : List.of(1)), config);
+    });
     start("before");
     click(100, 100);
     cluster.stop(2);

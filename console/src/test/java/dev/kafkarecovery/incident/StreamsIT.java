@@ -119,12 +119,11 @@ final class StreamsIT {
 
   /** Waits until no replica moves, and the coordinators have loaded their logs. */
   private void awaitCluster() throws Exception {
-    ClusterContract.soon(
-        () -> {
-          assertThat(lab.admin().listPartitionReassignments().reassignments().get()).isEmpty();
-          assertThat(lab.admin().listGroups().all()).succeedsWithin(LIMIT);
-          assertThat(lab.admin().listTransactions().all()).succeedsWithin(LIMIT);
-        });
+    ClusterContract.soon(() -> {
+      assertThat(lab.admin().listPartitionReassignments().reassignments().get()).isEmpty();
+      assertThat(lab.admin().listGroups().all()).succeedsWithin(LIMIT);
+      assertThat(lab.admin().listTransactions().all()).succeedsWithin(LIMIT);
+    });
     QuorumLab.awaitMetadata(lab);
   }
 

@@ -116,12 +116,11 @@ final class TransactionFindings {
   /** A commit returns before the coordinator has written its markers. */
   private static void awaitMarkers(FindingCluster cluster, String transactionalId)
       throws Exception {
-    ClusterContract.soon(
-        () -> {
-          var described = cluster.lab().admin().describeTransactions(List.of(transactionalId));
-          assertThat(described.description(transactionalId).get().state())
-              .isEqualTo(TransactionState.COMPLETE_COMMIT);
-        });
+    ClusterContract.soon(() -> {
+      var described = cluster.lab().admin().describeTransactions(List.of(transactionalId));
+      assertThat(described.description(transactionalId).get().state())
+          .isEqualTo(TransactionState.COMPLETE_COMMIT);
+    });
   }
 
   /** Where read_committed consumers stop. */

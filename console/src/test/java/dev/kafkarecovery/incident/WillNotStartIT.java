@@ -137,10 +137,9 @@ final class WillNotStartIT {
     }
     broker = new BreakableBroker(release, folder);
     return cases.entrySet().stream()
-        .map(
-            one ->
-                DynamicTest.dynamicTest(
-                    one.getKey(), () -> run(release + " " + one.getKey(), one.getValue())))
+        .map(one ->
+            DynamicTest.dynamicTest(
+                one.getKey(), () -> run(release + " " + one.getKey(), one.getValue())))
         .onClose(broker::close);
   }
 

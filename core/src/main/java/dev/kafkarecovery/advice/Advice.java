@@ -147,10 +147,9 @@ public final class Advice {
     return failedSources().isEmpty()
         && evidence.beingRead().isEmpty()
         && steps.stream()
-            .noneMatch(
-                step ->
-                    step.action() == Action.CHECK
-                        || (step.stage() == Stage.UNREAD && step.finding().isEmpty()));
+            .noneMatch(step ->
+                step.action() == Action.CHECK
+                    || (step.stage() == Stage.UNREAD && step.finding().isEmpty()));
   }
 
   /** The sources of {@link Action#READ_SOURCES}. */
@@ -228,19 +227,17 @@ public final class Advice {
       boolean needless =
           step.stage() == Stage.LOSSLESS_ELECTIONS
               && upcoming.stream()
-                  .anyMatch(
-                      start ->
-                          start.stage() == Stage.SAFE_STARTS
-                              && start.groups().containsAll(step.groups()));
+                  .anyMatch(start ->
+                      start.stage() == Stage.SAFE_STARTS
+                          && start.groups().containsAll(step.groups()));
       // A repair may bring back the very logs whose absence calls for an election.
       boolean awaitsFix =
           step.stage() == Stage.ELECTIONS
               && upcoming.stream()
-                  .anyMatch(
-                      fix ->
-                          fix.action() == Action.FIX
-                              && !Collections.disjoint(
-                                  fix.nodes(), step.offlineCase().orElseThrow().actOn()));
+                  .anyMatch(fix ->
+                      fix.action() == Action.FIX
+                          && !Collections.disjoint(
+                              fix.nodes(), step.offlineCase().orElseThrow().actOn()));
 
       if (!needless && !awaitsFix && (verdictsHold || !step.action().starts())) {
         upcoming.add(step);
@@ -396,11 +393,10 @@ public final class Advice {
     Map<Integer, StartRisk> risks = new TreeMap<>();
     for (int id : step.nodes()) {
       verdictAfter(step, id)
-          .flatMap(
-              verdict ->
-                  verdict
-                      .risk(StartRisk.Kind.SEGMENTS_NOT_VERIFIED)
-                      .or(() -> verdict.risk(StartRisk.Kind.DISK_ERROR_UNKNOWN)))
+          .flatMap(verdict ->
+              verdict
+                  .risk(StartRisk.Kind.SEGMENTS_NOT_VERIFIED)
+                  .or(() -> verdict.risk(StartRisk.Kind.DISK_ERROR_UNKNOWN)))
           .ifPresent(risk -> risks.put(id, risk));
     }
     return risks;

@@ -36,10 +36,9 @@ final class AdviceLog {
   private static String describe(StartVerdict verdict) {
     List<String> risks =
         verdict.risks().stream()
-            .map(
-                risk ->
-                    "%s(partitions=%s brokers=%s)"
-                        .formatted(risk.kind(), few(risk.partitions()), risk.brokers()))
+            .map(risk ->
+                "%s(partitions=%s brokers=%s)"
+                    .formatted(risk.kind(), few(risk.partitions()), risk.brokers()))
             .toList();
     return "%s risks=%s unsaved=%s"
         .formatted(
@@ -63,11 +62,10 @@ final class AdviceLog {
   private static String outline(Advice advice) {
     List<String> steps =
         advice.steps().stream()
-            .map(
-                step ->
-                    step.finding()
-                        .map(found -> found.kind().code())
-                        .orElse(step.action().name() + step.nodes()))
+            .map(step ->
+                step.finding()
+                    .map(found -> found.kind().code())
+                    .orElse(step.action().name() + step.nodes()))
             .toList();
     List<String> sources =
         advice.evidence().sources().stream()

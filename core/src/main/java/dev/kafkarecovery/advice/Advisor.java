@@ -95,11 +95,10 @@ public final class Advisor {
       if (!evidence.controllerResponds()) {
         steps.removeIf(step -> step.stage().compareTo(Stage.UNSAVED_RECORDS) > 0);
       } else if (!rebuilding(evidence, choices.lost())) {
-        steps.removeIf(
-            step ->
-                step.finding()
-                    .filter(finding -> finding.is(ControllerCheck.REBUILD_UNFINISHED))
-                    .isPresent());
+        steps.removeIf(step ->
+            step.finding()
+                .filter(finding -> finding.is(ControllerCheck.REBUILD_UNFINISHED))
+                .isPresent());
         steps.addAll(ofNodes.bringBack());
         PartitionSteps.addTo(evidence, nodes, partitions.groups(), steps);
         RestartSteps.addTo(evidence, steps);

@@ -89,11 +89,10 @@ record ClosingSteps(Evidence evidence, Set<Integer> lost) {
       nodes.addAll(evidence.unsaved().unread());
       nodes.removeAll(cluster.liveIds());
       nodes.removeAll(lost);
-      nodes.removeIf(
-          node ->
-              !evidence.unsaved().doubted().containsKey(node)
-                  && (evidence.start(node).logsCompared()
-                      || incident.get().salvage().collectedSinceElection(node)));
+      nodes.removeIf(node ->
+          !evidence.unsaved().doubted().containsKey(node)
+              && (evidence.start(node).logsCompared()
+                  || incident.get().salvage().collectedSinceElection(node)));
     }
     return nodes;
   }

@@ -154,11 +154,10 @@ public final class ClusterCheck implements RepairInput.Recheck {
     try {
       ClusterHealth now = context.cluster().repairs().assignments(context.settings().readTimeout());
       return before.where(PartitionHealth::served).stream()
-          .anyMatch(
-              partition ->
-                  now.partition(partition.id())
-                      .filter(later -> later.leader() != partition.leader())
-                      .isPresent());
+          .anyMatch(partition ->
+              now.partition(partition.id())
+                  .filter(later -> later.leader() != partition.leader())
+                  .isPresent());
     } catch (ClusterException e) {
       DebugLog.failure("looking for new leaders after an incomplete check", e);
       return false;

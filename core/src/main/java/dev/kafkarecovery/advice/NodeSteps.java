@@ -173,9 +173,8 @@ record NodeSteps(
             .add(id);
       }
     }
-    together.forEach(
-        (key, ids) ->
-            steps.add(Step.of(key.getKey(), key.getValue(), ids, concerned(ids, key.getValue()))));
+    together.forEach((key, ids) ->
+        steps.add(Step.of(key.getKey(), key.getValue(), ids, concerned(ids, key.getValue()))));
     if (!needed.isEmpty()) {
       steps.add(Step.of(Stage.AFTER_ELECTIONS, Action.DECLARE_LOST, needed));
     }

@@ -211,9 +211,8 @@ public final class OfflinePartitions {
     for (OfflineGroup group : groups) {
       if (group.first().leader().isEmpty()
           && group.decisions().stream()
-              .anyMatch(
-                  one ->
-                      allOnDisk(one) && !one.allLost() && !oneStarts(one, group.offlineCase()))) {
+              .anyMatch(one ->
+                  allOnDisk(one) && !one.allLost() && !oneStarts(one, group.offlineCase()))) {
         return true;
       }
     }

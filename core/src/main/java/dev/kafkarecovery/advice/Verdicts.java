@@ -78,12 +78,11 @@ final class Verdicts {
     basis.add(
         evidence
             .journals()
-            .map(
-                journals ->
-                    List.of(
-                        journals.unsaved(),
-                        journals.complete(),
-                        journals.history().map(IncidentHistory::saves))));
+            .map(journals ->
+                List.of(
+                    journals.unsaved(),
+                    journals.complete(),
+                    journals.history().map(IncidentHistory::saves))));
     basis.add(evidence.beingRead());
     basis.add(evidence.electedByOthers());
     basis.add(evidence.suspectedElections());
@@ -126,9 +125,8 @@ final class Verdicts {
     Optional<Remedy> remedy =
         start
             .remedy()
-            .map(
-                found ->
-                    found.withAfter(limited.apply(evidence.unsaved().apply(node, found.after()))));
+            .map(found ->
+                found.withAfter(limited.apply(evidence.unsaved().apply(node, found.after()))));
     // A cause comes before its effects: while the controllers are down, that is no fault of this
     // node.
     boolean faulty =

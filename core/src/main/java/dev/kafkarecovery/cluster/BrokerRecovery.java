@@ -141,12 +141,11 @@ public record BrokerRecovery(
     }
     return timeLeft
         .why()
-        .filter(
-            why ->
-                switch (why.reason()) {
-                  case FAILED, UNSUPPORTED, NOT_AUTHORIZED, NOT_RESPONDING -> true;
-                  default -> false;
-                })
+        .filter(why ->
+            switch (why.reason()) {
+              case FAILED, UNSUPPORTED, NOT_AUTHORIZED, NOT_RESPONDING -> true;
+              default -> false;
+            })
         .isPresent();
   }
 

@@ -81,9 +81,8 @@ public record ClusterHealth(
   /** The partition of __share_group_state that holds what a share group has read of a partition. */
   public Optional<PartitionHealth> shareState(String group, TopicPartition id) {
     return partition(id)
-        .flatMap(
-            partition ->
-                coordinator(SHARE_STATE, group + ":" + partition.topicId() + ":" + id.partition()));
+        .flatMap(partition ->
+            coordinator(SHARE_STATE, group + ":" + partition.topicId() + ":" + id.partition()));
   }
 
   public static int coordinatorIndex(String key, int partitions) {

@@ -120,10 +120,9 @@ public record ClusterSnapshot(
   public boolean responds(Broker broker) {
     return broker.serving()
         && (gaps.stream()
-                .noneMatch(
-                    gap ->
-                        gap.kind() == MissingEvidence.Kind.BROKER_LOGS
-                            && gap.subject().equals(String.valueOf(broker.id())))
+                .noneMatch(gap ->
+                    gap.kind() == MissingEvidence.Kind.BROKER_LOGS
+                        && gap.subject().equals(String.valueOf(broker.id())))
             || partitions.stream()
                 .flatMap(partition -> partition.replica(broker.id()).stream())
                 .anyMatch(replica -> replica.online() && !replica.silent()));

@@ -41,11 +41,9 @@ public record DiskUsage(
       long usable = dir.usableBytes().getAsLong();
       long total = dir.totalBytes().orElse(0);
       volumes.stream()
-          .filter(
-              volume ->
-                  volume.totalBytes == total
-                      && Math.abs(volume.usableBytes - usable)
-                          <= Math.min(SAME_FREE_BYTES, total / 20))
+          .filter(volume ->
+              volume.totalBytes == total
+                  && Math.abs(volume.usableBytes - usable) <= Math.min(SAME_FREE_BYTES, total / 20))
           .findFirst()
           .ifPresentOrElse(
               same -> {

@@ -159,10 +159,9 @@ public record FlawedReplica(
     if (!partition.offline() || !partition.topicId().equals(topicId)) {
       return partition;
     }
-    return partition.mapReplicas(
-        replica ->
-            replica.broker() == broker && replica.online() && replica.storage().isPresent()
-                ? replica.withFlaw(asHole())
-                : replica);
+    return partition.mapReplicas(replica ->
+        replica.broker() == broker && replica.online() && replica.storage().isPresent()
+            ? replica.withFlaw(asHole())
+            : replica);
   }
 }

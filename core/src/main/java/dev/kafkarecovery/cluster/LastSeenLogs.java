@@ -59,16 +59,14 @@ public final class LastSeenLogs {
 
   /** The logs of these brokers were still the same at these times. */
   public void confirm(Map<Integer, Instant> times) {
-    partitions.replaceAll(
-        (id, seen) ->
-            seen.with(
-                seen.logs().stream()
-                    .map(
-                        log -> {
-                          Instant time = times.getOrDefault(log.broker(), Instant.MIN);
-                          return time.isAfter(log.at()) ? log.seenAt(time) : log;
-                        })
-                    .toList()));
+    partitions.replaceAll((id, seen) ->
+        seen.with(
+            seen.logs().stream()
+                .map(log -> {
+                  Instant time = times.getOrDefault(log.broker(), Instant.MIN);
+                  return time.isAfter(log.at()) ? log.seenAt(time) : log;
+                })
+                .toList()));
   }
 
   /**
@@ -132,18 +130,17 @@ public final class LastSeenLogs {
         .allMatch(replica -> replica.log().isKnown() || remembered.apply(replica).isEmpty())) {
       return partition;
     }
-    return partition.mapReplicas(
-        replica -> {
-          Optional<LastSeen> seen = remembered.apply(replica);
-          if (!(replica.log() instanceof Observed.Known<ReplicaLog> now)) {
-            return replica.withLastSeen(seen);
-          }
-          ReplicaLog log = now.value();
-          if (seen.isPresent() && seen.get().log().sameEnd(log)) {
-            log = log.withEpochs(seen.get().log().epochs());
-          }
-          return replica.withLog(Observed.known(log));
-        });
+    return partition.mapReplicas(replica -> {
+      Optional<LastSeen> seen = remembered.apply(replica);
+      if (!(replica.log() instanceof Observed.Known<ReplicaLog> now)) {
+        return replica.withLastSeen(seen);
+      }
+      ReplicaLog log = now.value();
+      if (seen.isPresent() && seen.get().log().sameEnd(log)) {
+        log = log.withEpochs(seen.get().log().epochs());
+      }
+      return replica.withLog(Observed.known(log));
+    });
   }
 
   private static SeenLogs merged(SeenLogs known, SeenLogs other, List<LastSeen> changed) {

@@ -97,9 +97,8 @@ public record NodePod(
     public boolean mayEndAgain() {
       return lastRun
           .filter(last -> last.compareTo(SHORT_RUN) < 0)
-          .filter(
-              last ->
-                  thisRun.orElse(Duration.ZERO).compareTo(last.multipliedBy(2).plus(MARGIN)) < 0)
+          .filter(last ->
+              thisRun.orElse(Duration.ZERO).compareTo(last.multipliedBy(2).plus(MARGIN)) < 0)
           .isPresent();
     }
 

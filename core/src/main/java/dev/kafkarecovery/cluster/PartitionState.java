@@ -162,9 +162,8 @@ public record PartitionState(
     LogFlaw flaw =
         LogFlaw.onwards(
             offset, LogFlaw.Kind.DAMAGE, "%s is damaged at offset %d".formatted(id, offset));
-    return mapReplicas(
-        replica ->
-            replica.broker() == broker && replica.onDisk() ? replica.withFlaw(flaw) : replica);
+    return mapReplicas(replica ->
+        replica.broker() == broker && replica.onDisk() ? replica.withFlaw(flaw) : replica);
   }
 
   public PartitionState mapReplicas(UnaryOperator<Replica> change) {

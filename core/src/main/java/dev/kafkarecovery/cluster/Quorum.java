@@ -83,11 +83,10 @@ public record Quorum(Observed<List<Voter>> voters, boolean dynamic, List<Metadat
     long down =
         known().stream()
             .filter(voter -> !voter.contact().up())
-            .filter(
-                voter ->
-                    gone.contains(voter.id().orElse(-1))
-                        || voter.contact() == Contact.CANNOT_VOTE
-                        || (!dynamic && up() > 0 && voter.contact() == Contact.REFUSES_CONNECTIONS))
+            .filter(voter ->
+                gone.contains(voter.id().orElse(-1))
+                    || voter.contact() == Contact.CANNOT_VOTE
+                    || (!dynamic && up() > 0 && voter.contact() == Contact.REFUSES_CONNECTIONS))
             .count();
     return lost() && known().size() - down < majority();
   }

@@ -37,14 +37,13 @@ public final class RecordedElections {
   public void registered(int broker, Optional<Time> at) {
     if (at.isPresent() && !ofLastLeaders.isEmpty()) {
       Instant since = at.get().instant().minus(AT_ONCE);
-      elections.replaceAll(
-          election -> {
-            boolean byThisStart =
-                election.equals(ofLastLeaders.get(election.id()))
-                    && election.lastInSync().equals(List.of(broker))
-                    && election.at().filter(time -> time.instant().isAfter(since)).isPresent();
-            return byThisStart ? election.asReturn() : election;
-          });
+      elections.replaceAll(election -> {
+        boolean byThisStart =
+            election.equals(ofLastLeaders.get(election.id()))
+                && election.lastInSync().equals(List.of(broker))
+                && election.at().filter(time -> time.instant().isAfter(since)).isPresent();
+        return byThisStart ? election.asReturn() : election;
+      });
     }
     ofLastLeaders.clear();
   }

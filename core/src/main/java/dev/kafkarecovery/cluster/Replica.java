@@ -215,19 +215,18 @@ public record Replica(
 
   public Replica asGuessed() {
     return withStorage(
-        storage.map(
-            place ->
-                new Storage(
-                    place.logDir(),
-                    place.sizeBytes(),
-                    place.notLoadable(),
-                    place.flaws(),
-                    Optional.of(true),
-                    place.deletedTimestampMs(),
-                    place.closedCleanly(),
-                    place.killedAtMs(),
-                    place.trimmed(),
-                    place.dated())));
+        storage.map(place ->
+            new Storage(
+                place.logDir(),
+                place.sizeBytes(),
+                place.notLoadable(),
+                place.flaws(),
+                Optional.of(true),
+                place.deletedTimestampMs(),
+                place.closedCleanly(),
+                place.killedAtMs(),
+                place.trimmed(),
+                place.dated())));
   }
 
   public Replica withRestriction(Optional<Restriction> newRestriction) {

@@ -98,15 +98,14 @@ public record ReplicaLog(
         .findFirst()
         .map(EpochEnd::endOffset)
         .filter(end -> end > startOffset || end == 0)
-        .map(
-            end ->
-                new ReplicaLog(
-                    startOffset,
-                    end,
-                    // A broker that has none so old answers with the start of the log.
-                    end == 0 ? List.of() : earlier,
-                    Math.min(highWatermark, end),
-                    OptionalLong.empty()));
+        .map(end ->
+            new ReplicaLog(
+                startOffset,
+                end,
+                // A broker that has none so old answers with the start of the log.
+                end == 0 ? List.of() : earlier,
+                Math.min(highWatermark, end),
+                OptionalLong.empty()));
   }
 
   public boolean empty() {

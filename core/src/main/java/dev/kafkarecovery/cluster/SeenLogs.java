@@ -67,12 +67,8 @@ public record SeenLogs(
   private boolean unchangedIn(SeenLogs other) {
     List<Boolean> same =
         logs.stream()
-            .flatMap(
-                mine ->
-                    other
-                        .log(mine.broker())
-                        .map(theirs -> theirs.log().sameEnd(mine.log()))
-                        .stream())
+            .flatMap(mine ->
+                other.log(mine.broker()).map(theirs -> theirs.log().sameEnd(mine.log())).stream())
             .toList();
     return inSync.isPresent()
         && inSync.equals(other.inSync)

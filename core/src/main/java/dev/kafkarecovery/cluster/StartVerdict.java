@@ -172,9 +172,8 @@ public record StartVerdict(
   /** Only what a start would harm. */
   public StartVerdict warnings() {
     List<StartRisk> harms = new ArrayList<>(risks);
-    harms.removeIf(
-        risk ->
-            risk.kind().verdict() != Kind.KEEP_DOWN || risk.kind() == StartRisk.Kind.NOT_REPAIRED);
+    harms.removeIf(risk ->
+        risk.kind().verdict() != Kind.KEEP_DOWN || risk.kind() == StartRisk.Kind.NOT_REPAIRED);
     return new StartVerdict(harms, unsaved, offline, live);
   }
 

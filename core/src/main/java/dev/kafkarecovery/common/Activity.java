@@ -279,13 +279,12 @@ public final class Activity implements AutoCloseable {
 
   public Progress progress() {
     Optional<Share> share =
-        stage.map(
-            present ->
-                new Share(
-                    present.done().get(),
-                    present.total(),
-                    present.unit(),
-                    Ticker.SYSTEM.since(present.beganNanos())));
+        stage.map(present ->
+            new Share(
+                present.done().get(),
+                present.total(),
+                present.unit(),
+                Ticker.SYSTEM.since(present.beganNanos())));
     return new Progress(title, bytes.get(), share.filter(part -> part.done() < part.total()));
   }
 

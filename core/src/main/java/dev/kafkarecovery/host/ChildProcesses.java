@@ -70,11 +70,10 @@ final class ChildProcesses {
   static void end(Process process) {
     List<ProcessHandle> family = terminate(process);
     CompletableFuture.delayedExecutor(GRACE.toMillis(), TimeUnit.MILLISECONDS)
-        .execute(
-            () -> {
-              family.forEach(ProcessHandle::destroyForcibly);
-              RUNNING.remove(process);
-            });
+        .execute(() -> {
+          family.forEach(ProcessHandle::destroyForcibly);
+          RUNNING.remove(process);
+        });
   }
 
   /** SIGTERM lets them remove their lock files and sockets. */

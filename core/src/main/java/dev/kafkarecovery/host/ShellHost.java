@@ -330,10 +330,11 @@ public final class ShellHost implements Host, AutoCloseable {
   public Boot boot(Path file) {
     String script =
         """
-      f=%s; set -- $(df -P "$f" 2>/dev/null | tail -n 1); device=$(readlink -f "$1" 2>/dev/null)
-      read -r id <%s && echo $id $([ -b "$1" ] && stat -c %%i %s/*/"${device##*/}" 2>/dev/null) &&
-      date +%%s && read -r up rest <%s && echo "${up%%.*}" && [ -b "$1" ] &&
-      stat -L -c %%Z "$1" && stat -L -c '%%Y %%Z' "$f" || :"""
+        f=%s; set -- $(df -P "$f" 2>/dev/null | tail -n 1); device=$(readlink -f "$1" 2>/dev/null)
+        read -r id <%s && echo $id $([ -b "$1" ] && stat -c %%i %s/*/"${device##*/}" 2>/dev/null) &&
+        date +%%s && read -r up rest <%s && echo "${up%%.*}" && [ -b "$1" ] &&
+        stat -L -c %%Z "$1" && stat -L -c '%%Y %%Z' "$f" || :\
+        """
             .formatted(quote(file), Boot.ID_FILE, Boot.MOUNTS, Boot.UPTIME_FILE);
     String[] idAndTimes = run(script, 0).text().split("\n", 2);
     try {

@@ -22,12 +22,11 @@ public final class ShortCommand {
         process
             .onExit()
             .orTimeout(Shell.SILENCE.toSeconds(), TimeUnit.SECONDS)
-            .exceptionally(
-                late -> {
-                  hung.set(true);
-                  ChildProcesses.end(process);
-                  return process;
-                });
+            .exceptionally(late -> {
+              hung.set(true);
+              ChildProcesses.end(process);
+              return process;
+            });
     try {
       try (OutputStream in = process.getOutputStream()) {
         in.write(input.getBytes(StandardCharsets.UTF_8));

@@ -92,9 +92,8 @@ public final class Declarations {
    */
   public List<Lost> unended(ClusterSnapshot now) {
     return all().stream()
-        .filter(
-            declared ->
-                declared.holds() && now.broker(declared.broker()).filter(now::responds).isEmpty())
+        .filter(declared ->
+            declared.holds() && now.broker(declared.broker()).filter(now::responds).isEmpty())
         .toList();
   }
 

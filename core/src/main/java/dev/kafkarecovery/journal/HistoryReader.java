@@ -134,14 +134,13 @@ final class HistoryReader {
     int before = parsed;
     try {
       FileContent.of(journal, FileKind.JOURNAL)
-          .forEachLine(
-              (text, number) -> {
-                if (number == before) {
-                  same.set(text.hashCode() == lastHash);
-                } else if (number > before && same.get()) {
-                  takeLine(text, number);
-                }
-              });
+          .forEachLine((text, number) -> {
+            if (number == before) {
+              same.set(text.hashCode() == lastHash);
+            } else if (number > before && same.get()) {
+              takeLine(text, number);
+            }
+          });
       cut = !seal.reached(end) && !faults.containsKey(parsed);
     } catch (FileException e) {
       // A journal that a run opened and did not need is deleted again.
@@ -335,16 +334,15 @@ final class HistoryReader {
     }
     return Stream.concat(
             Stream.ofNullable(all.firstEntry())
-                .map(
-                    first ->
-                        "%s, line %d: %s%s"
-                            .formatted(
-                                journal.toAbsolutePath().normalize(),
-                                first.getKey(),
-                                first.getValue(),
-                                all.size() == 1
-                                    ? ""
-                                    : " (%d lines are damaged)".formatted(all.size()))),
+                .map(first ->
+                    "%s, line %d: %s%s"
+                        .formatted(
+                            journal.toAbsolutePath().normalize(),
+                            first.getKey(),
+                            first.getValue(),
+                            all.size() == 1
+                                ? ""
+                                : " (%d lines are damaged)".formatted(all.size()))),
             failure.stream())
         .toList();
   }

@@ -261,10 +261,9 @@ public final class IncidentHistory {
             .isPresent()
         && repairs.journalled(seen.divergence().id()).stream()
             .map(RepairHistory.Election::divergence)
-            .anyMatch(
-                known ->
-                    known.topicId().equals(seen.divergence().topicId())
-                        && known.epoch() >= seen.divergence().epoch());
+            .anyMatch(known ->
+                known.topicId().equals(seen.divergence().topicId())
+                    && known.epoch() >= seen.divergence().epoch());
   }
 
   private void take(IncidentEvent event, Instant at, String by) {
@@ -522,14 +521,12 @@ public final class IncidentHistory {
   /** The brokers of the declarations that were in sync before an outage which is not journalled. */
   public Set<Integer> inSyncSinceDeclared(ClusterSnapshot now) {
     Set<Integer> brokers = declarations.brokers();
-    brokers.removeIf(
-        broker ->
-            now.partitions().stream()
-                .noneMatch(
-                    state ->
-                        state.offline()
-                            && !knows(state.id(), state.leaderEpoch())
-                            && state.wasInSync(broker)));
+    brokers.removeIf(broker ->
+        now.partitions().stream()
+            .noneMatch(state ->
+                state.offline()
+                    && !knows(state.id(), state.leaderEpoch())
+                    && state.wasInSync(broker)));
     return brokers;
   }
 

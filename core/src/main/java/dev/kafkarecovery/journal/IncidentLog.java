@@ -213,12 +213,11 @@ public final class IncidentLog {
     List<IncidentEvent> news = new ArrayList<>();
     Map<TopicPartition, Integer> offline = new TreeMap<>(cluster.offline(timeLimit));
     // Metadata that lags behind an election shows the epoch of an outage that is known.
-    offline.forEach(
-        (id, epoch) -> {
-          if (!history.knows(id, epoch)) {
-            news.add(sighting(id, epoch, now()));
-          }
-        });
+    offline.forEach((id, epoch) -> {
+      if (!history.knows(id, epoch)) {
+        news.add(sighting(id, epoch, now()));
+      }
+    });
     Set<TopicPartition> ended = new TreeSet<>(history.open());
     ended.removeAll(offline.keySet());
     if (!ended.isEmpty()) {

@@ -176,27 +176,26 @@ public record IncidentReport(
     return topics.stream()
         .filter(topic -> topic.topic().equals(name))
         .findFirst()
-        .map(
-            topic ->
-                new IncidentReport(
-                    version,
-                    clusterId,
-                    begunAt,
-                    ended(topic.latest()),
-                    List.of(topic),
-                    orders.stream().filter(order -> order.id().topic().equals(name)).toList(),
-                    List.of(),
-                    repairs.stream().filter(entry -> concerns(entry.result(), name)).toList(),
-                    Optional.empty(),
-                    journals,
-                    unread,
-                    declaredLost,
-                    List.of(),
-                    checks,
-                    silence,
-                    groups,
-                    searched,
-                    quorum));
+        .map(topic ->
+            new IncidentReport(
+                version,
+                clusterId,
+                begunAt,
+                ended(topic.latest()),
+                List.of(topic),
+                orders.stream().filter(order -> order.id().topic().equals(name)).toList(),
+                List.of(),
+                repairs.stream().filter(entry -> concerns(entry.result(), name)).toList(),
+                Optional.empty(),
+                journals,
+                unread,
+                declaredLost,
+                List.of(),
+                checks,
+                silence,
+                groups,
+                searched,
+                quorum));
   }
 
   private static boolean concerns(RepairResult repair, String topic) {
@@ -268,13 +267,11 @@ public record IncidentReport(
                   topic.withOneHistory));
 
       // One tree of 100,000 outages would not fit into the heap.
-      topic.outages.forEach(
-          outage ->
-              node.withArrayProperty("outages")
-                  .addRawValue(new RawValue(Json.lineForSums(outage.withUnreadLeaderAsUnseen()))));
-      topic.balances.forEach(
-          balance ->
-              node.withArrayProperty("balances").addRawValue(new RawValue(Json.line(balance))));
+      topic.outages.forEach(outage ->
+          node.withArrayProperty("outages")
+              .addRawValue(new RawValue(Json.lineForSums(outage.withUnreadLeaderAsUnseen()))));
+      topic.balances.forEach(balance ->
+          node.withArrayProperty("balances").addRawValue(new RawValue(Json.line(balance))));
       document.withArrayProperty("topics").add(node);
     }
     return document;

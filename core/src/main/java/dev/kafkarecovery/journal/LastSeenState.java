@@ -161,18 +161,17 @@ public final class LastSeenState {
         whole.merge(replica.broker(), replica.log().isKnown(), Boolean::logicalAnd);
       }
     }
-    whole.forEach(
-        (broker, all) -> {
-          if (all) {
-            read.put(broker, snapshot.takenAt());
-          }
-          Instant latest = read.getOrDefault(broker, Instant.MIN);
-          Instant journalled = past().readAt().getOrDefault(broker, Instant.MIN);
-          if (latest.isAfter(all ? journalled.plus(CONFIRM) : journalled)) {
-            past().readAt().put(broker, latest);
-            logs.add(new ResumeEvent.Unchanged(broker, latest));
-          }
-        });
+    whole.forEach((broker, all) -> {
+      if (all) {
+        read.put(broker, snapshot.takenAt());
+      }
+      Instant latest = read.getOrDefault(broker, Instant.MIN);
+      Instant journalled = past().readAt().getOrDefault(broker, Instant.MIN);
+      if (latest.isAfter(all ? journalled.plus(CONFIRM) : journalled)) {
+        past().readAt().put(broker, latest);
+        logs.add(new ResumeEvent.Unchanged(broker, latest));
+      }
+    });
   }
 
   /** Takes in the logs that a plan rests on. */

@@ -57,52 +57,50 @@ final class LegacyRunEvents {
   List<IncidentEvent> decided(JsonNode line, Instant at) {
     List<IncidentEvent> events = new ArrayList<>();
     JournalReader.byPartition(line.path("designatedLeaders"))
-        .forEach(
-            (id, leader) -> {
-              JsonNode loss = line.path("losses").path(id.toString());
-              List<Integer> unseen =
-                  loss.path("unseen").valueStream().map(JsonNode::asInt).toList();
-              long counted = loss.path("atLeast").asLong();
-              // It counted offsets, and did not tell abandoned records from current ones.
-              DataLoss lost =
-                  new DataLoss(
-                      loss.has("atLeast") && (loss.path("exact").asBoolean() || !unseen.isEmpty())
-                          ? OptionalLong.of(counted)
-                          : OptionalLong.empty(),
-                      0,
-                      0,
-                      0,
-                      unseen,
-                      List.of());
-              events.addAll(
-                  decided(
-                      id,
-                      leader.asInt(),
-                      line.path("notes").path(id.toString()).asText(),
-                      -1,
-                      Impact.of(lost),
-                      at));
-              // A replica that truncates nothing has its log end here, so a saved tail tells more.
-              List<Long> cuts =
-                  loss.path("cutTo").valueStream().map(JsonNode::asLong).sorted().toList();
-              if ((counted > 0 || !unseen.isEmpty()) && !cuts.isEmpty()) {
-                long from =
-                    tails.getOrDefault(id, List.of()).stream()
-                        .mapToLong(Tail::from)
-                        .min()
-                        .orElse(cuts.get(0));
-                events.add(
-                    diverged(
-                        new Divergence(
-                            id,
-                            "",
-                            Divergence.NO_EPOCH,
-                            cuts.get(cuts.size() - 1),
-                            List.of(
-                                new Divergence.Branch(
-                                    from, OptionalLong.empty(), /* current= */ false)))));
-              }
-            });
+        .forEach((id, leader) -> {
+          JsonNode loss = line.path("losses").path(id.toString());
+          List<Integer> unseen = loss.path("unseen").valueStream().map(JsonNode::asInt).toList();
+          long counted = loss.path("atLeast").asLong();
+          // It counted offsets, and did not tell abandoned records from current ones.
+          DataLoss lost =
+              new DataLoss(
+                  loss.has("atLeast") && (loss.path("exact").asBoolean() || !unseen.isEmpty())
+                      ? OptionalLong.of(counted)
+                      : OptionalLong.empty(),
+                  0,
+                  0,
+                  0,
+                  unseen,
+                  List.of());
+          events.addAll(
+              decided(
+                  id,
+                  leader.asInt(),
+                  line.path("notes").path(id.toString()).asText(),
+                  -1,
+                  Impact.of(lost),
+                  at));
+          // A replica that truncates nothing has its log end here, so a saved tail tells more.
+          List<Long> cuts =
+              loss.path("cutTo").valueStream().map(JsonNode::asLong).sorted().toList();
+          if ((counted > 0 || !unseen.isEmpty()) && !cuts.isEmpty()) {
+            long from =
+                tails.getOrDefault(id, List.of()).stream()
+                    .mapToLong(Tail::from)
+                    .min()
+                    .orElse(cuts.get(0));
+            events.add(
+                diverged(
+                    new Divergence(
+                        id,
+                        "",
+                        Divergence.NO_EPOCH,
+                        cuts.get(cuts.size() - 1),
+                        List.of(
+                            new Divergence.Branch(
+                                from, OptionalLong.empty(), /* current= */ false)))));
+          }
+        });
     return events;
   }
 
@@ -154,21 +152,20 @@ final class LegacyRunEvents {
           .forEachEntry((name, code) -> codes.put(name, ResultCode.valueOf(code.asText())));
     }
     List<IncidentEvent> events = new ArrayList<>();
-    leaders.forEach(
-        (id, leader) -> {
-          ResultCode code =
-              emptyReplicas && !line.path("notServed").has(id.toString())
-                  ? ResultCode.ELECTED
-                  : codes.getOrDefault(id.toString(), ResultCode.NO_LEADER_YET);
-          events.add(
-              new IncidentEvent.Settled(
-                  id,
-                  at,
-                  code,
-                  code == ResultCode.ELECTED ? OptionalInt.of(leader) : OptionalInt.empty(),
-                  "",
-                  Optional.empty()));
-        });
+    leaders.forEach((id, leader) -> {
+      ResultCode code =
+          emptyReplicas && !line.path("notServed").has(id.toString())
+              ? ResultCode.ELECTED
+              : codes.getOrDefault(id.toString(), ResultCode.NO_LEADER_YET);
+      events.add(
+          new IncidentEvent.Settled(
+              id,
+              at,
+              code,
+              code == ResultCode.ELECTED ? OptionalInt.of(leader) : OptionalInt.empty(),
+              "",
+              Optional.empty()));
+    });
     leaders.clear();
     return events;
   }

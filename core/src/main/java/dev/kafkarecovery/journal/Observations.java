@@ -136,12 +136,11 @@ public final class Observations {
   /** Returns the partitions whose logs were read while they had no leader. */
   Set<TopicPartition> readOffline() {
     Set<TopicPartition> ids = new HashSet<>();
-    partitions.forEach(
-        (id, all) -> {
-          if (all.stream().anyMatch(seen -> leaderless(seen.observation()))) {
-            ids.add(id);
-          }
-        });
+    partitions.forEach((id, all) -> {
+      if (all.stream().anyMatch(seen -> leaderless(seen.observation()))) {
+        ids.add(id);
+      }
+    });
     return ids;
   }
 

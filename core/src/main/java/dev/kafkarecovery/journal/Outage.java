@@ -97,18 +97,16 @@ public record Outage(
   public Optional<ElectionResult> asResult(TopicPartition id) {
     int designated = choice.map(Choice::leader).orElse(leader.orElse(-1));
     Optional<PlannedElection.Basis> basis =
-        impact.map(
-            known ->
-                new PlannedElection.Basis(
-                    "", leaderEpoch, List.of(), ReplicaLog.NO_EPOCH, 0, known.loss()));
-    return result.map(
-        code ->
-            new ElectionResult(
-                new PlannedElection(id, designated, basis, ""),
-                code,
-                leader,
-                Optional.empty(),
-                detail));
+        impact.map(known ->
+            new PlannedElection.Basis(
+                "", leaderEpoch, List.of(), ReplicaLog.NO_EPOCH, 0, known.loss()));
+    return result.map(code ->
+        new ElectionResult(
+            new PlannedElection(id, designated, basis, ""),
+            code,
+            leader,
+            Optional.empty(),
+            detail));
   }
 
   /** Whether this broker has followed the leader that somebody else elected. */

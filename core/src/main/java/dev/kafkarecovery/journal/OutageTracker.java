@@ -152,12 +152,11 @@ final class OutageTracker {
       return;
     }
     Optional<Decided> own =
-        sent.filter(
-            decision ->
-                settled.code() == ResultCode.ELECTED
-                    // Leadership may have moved since a run was killed.
-                    || (accepted && settled.impact().isEmpty() && !settled.code().sent())
-                    || settled.leader().equals(OptionalInt.of(decision.leader())));
+        sent.filter(decision ->
+            settled.code() == ResultCode.ELECTED
+                // Leadership may have moved since a run was killed.
+                || (accepted && settled.impact().isEmpty() && !settled.code().sent())
+                || settled.leader().equals(OptionalInt.of(decision.leader())));
     endedAsDecided = own.isPresent();
     if (own.isPresent()) {
       state = own.get().empty() ? State.RECREATED_EMPTY : State.ELECTED;
@@ -180,10 +179,8 @@ final class OutageTracker {
         since,
         backOnlineAt,
         result.map(Settled::leader).orElse(OptionalInt.empty()),
-        decided.map(
-            decision ->
-                new Outage.Choice(
-                    decision.leader(), decision.overrides(), decision.note(), decidedBy)),
+        decided.map(decision ->
+            new Outage.Choice(decision.leader(), decision.overrides(), decision.note(), decidedBy)),
         result.map(Settled::code),
         result.map(Settled::detail).orElse(""),
         impact,

@@ -90,10 +90,9 @@ public final class ParsedJournals {
   /** The runs that left replica orders changed, except those of processes that still run. */
   public synchronized List<UnfinishedRun> unfinished(JournalStore store) {
     return read(store).readers().stream()
-        .filter(
-            reader ->
-                !reader.unfinished().isEmpty()
-                    && (isChosen(reader.journal()) || !JournalFolder.inUse(reader.journal())))
+        .filter(reader ->
+            !reader.unfinished().isEmpty()
+                && (isChosen(reader.journal()) || !JournalFolder.inUse(reader.journal())))
         .flatMap(reader -> reader.unfinished().stream())
         .distinct()
         .toList();
@@ -181,9 +180,8 @@ public final class ParsedJournals {
     for (Path journal : store.all(unread::add)) {
       Optional<JournalDigest.Covered> before = Optional.ofNullable(covered.remove(name(journal)));
       if (before
-          .filter(
-              digested ->
-                  digested.whole() && digested.stamp().equals(JournalDigest.Stamp.of(journal)))
+          .filter(digested ->
+              digested.whole() && digested.stamp().equals(JournalDigest.Stamp.of(journal)))
           .isPresent()) {
         skipped.add(before.get());
       } else {
@@ -217,15 +215,12 @@ public final class ParsedJournals {
       activity.expect(readers.size(), "journals");
       IntStream.range(0, Math.min(AT_ONCE, readers.size()))
           .parallel()
-          .forEach(
-              worker -> {
-                for (int i = next.getAndIncrement();
-                    i < readers.size();
-                    i = next.getAndIncrement()) {
-                  readers.set(i, readers.get(i).read());
-                  activity.advance(1);
-                }
-              });
+          .forEach(worker -> {
+            for (int i = next.getAndIncrement(); i < readers.size(); i = next.getAndIncrement()) {
+              readers.set(i, readers.get(i).read());
+              activity.advance(1);
+            }
+          });
     }
   }
 

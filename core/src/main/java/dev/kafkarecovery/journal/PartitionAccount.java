@@ -179,13 +179,12 @@ final class PartitionAccount {
   boolean nothingToSave(int broker) {
     return ledger
         .heldBy(broker)
-        .filter(
-            held ->
-                held.minus(ledger.kept())
-                    .minus(filed)
-                    .minus(unreadable)
-                    .minus(records(history.unsaved().dismissed(id)))
-                    .isEmpty())
+        .filter(held ->
+            held.minus(ledger.kept())
+                .minus(filed)
+                .minus(unreadable)
+                .minus(records(history.unsaved().dismissed(id)))
+                .isEmpty())
         .isPresent();
   }
 
@@ -296,10 +295,9 @@ final class PartitionAccount {
         : withoutFiles.intersect(
             SavedStatuses.offsets(
                 all.stream()
-                    .filter(
-                        range ->
-                            range.status() == RecordStatus.PENDING
-                                || RecordStatus.OPTIONAL.contains(range.status()))
+                    .filter(range ->
+                        range.status() == RecordStatus.PENDING
+                            || RecordStatus.OPTIONAL.contains(range.status()))
                     .toList()));
   }
 
@@ -337,11 +335,10 @@ final class PartitionAccount {
     Map<RecordStatus, Long> salvaged = new EnumMap<>(RecordStatus.class);
     boolean leaderSeen =
         outages.stream()
-            .anyMatch(
-                outage ->
-                    outage.impact().isPresent()
-                        && (outage.state() != Outage.State.RETURNED
-                            || !outage.impact().get().loss().equals(DataLoss.UNKNOWN)));
+            .anyMatch(outage ->
+                outage.impact().isPresent()
+                    && (outage.state() != Outage.State.RETURNED
+                        || !outage.impact().get().loss().equals(DataLoss.UNKNOWN)));
     long records = all.stream().mapToLong(StatusRange::records).sum();
     long truncated = 0;
     // A range also spans the offsets that its save could not read.
@@ -467,18 +464,16 @@ final class PartitionAccount {
     for (int i = 0; i < outages.size(); i++) {
       Outage outage = outages.get(i);
       Map<Integer, UnknownLoss.Cause> unread = new TreeMap<>(cuts.get(i).unread());
-      unread.replaceAll(
-          (broker, cause) ->
-              cause == UnknownLoss.Cause.DISK_NOT_READ && outage.rejoined(broker)
-                  ? UnknownLoss.Cause.READ_TOO_LATE
-                  : cause);
+      unread.replaceAll((broker, cause) ->
+          cause == UnknownLoss.Cause.DISK_NOT_READ && outage.rejoined(broker)
+              ? UnknownLoss.Cause.READ_TOO_LATE
+              : cause);
       if (!ledger.anyReading()) {
         // Earlier releases journalled only that a disk was saved.
         unread
             .keySet()
-            .removeIf(
-                broker ->
-                    history.salvage().disks().comparedSince(id, broker, outage.leaderEpoch()));
+            .removeIf(broker ->
+                history.salvage().disks().comparedSince(id, broker, outage.leaderEpoch()));
       }
       if (!cuts.get(i).read()) {
         outage
@@ -541,10 +536,9 @@ final class PartitionAccount {
   private void addFlawedLeaders(List<StatusRange> all) {
     List<StatusRange> putBack =
         all.stream()
-            .filter(
-                range ->
-                    range.status() == RecordStatus.RESTORED
-                        && range.records() == range.offsets().size())
+            .filter(range ->
+                range.status() == RecordStatus.RESTORED
+                    && range.records() == range.offsets().size())
             .toList();
     Set<Integer> brokers = ledger.flawedLeaders(SavedStatuses.offsets(putBack));
     history.observations().hints().flawed().of(id).forEach(flaw -> brokers.add(flaw.broker()));
@@ -608,13 +602,12 @@ final class PartitionAccount {
 
   private void addUnread(Map<Integer, UnknownLoss.Cause> unread, OptionalLong from) {
     List<Integer> brokers = new ArrayList<>();
-    unread.forEach(
-        (broker, cause) -> {
-          addUnknown(cause, Set.of(broker));
-          if (cause.alarming()) {
-            brokers.add(broker);
-          }
-        });
+    unread.forEach((broker, cause) -> {
+      addUnknown(cause, Set.of(broker));
+      if (cause.alarming()) {
+        brokers.add(broker);
+      }
+    });
     if (!brokers.isEmpty()) {
       gone.add(new Gone(from, OptionalLong.empty(), OptionalLong.empty(), brokers));
     }

@@ -130,13 +130,12 @@ final class PartitionEvents {
     past.saves.keySet().forEach(save -> add(save, ReplicaLog.NO_EPOCH));
     past.accounts
         .descendingIterator()
-        .forEachRemaining(
-            account -> {
-              if (!account.event().directories().isEmpty()
-                  || !account.event().topic().equals(id.topic())) {
-                add(account.event(), ReplicaLog.NO_EPOCH);
-              }
-            });
+        .forEachRemaining(account -> {
+          if (!account.event().directories().isEmpty()
+              || !account.event().topic().equals(id.topic())) {
+            add(account.event(), ReplicaLog.NO_EPOCH);
+          }
+        });
     add(id.topic(), statuses, ReplicaLog.NO_EPOCH);
   }
 
@@ -252,22 +251,20 @@ final class PartitionEvents {
   RecordSpan span(StatusRange range) {
     return saves.keySet().stream()
         .map(Saved::span)
-        .filter(
-            span ->
-                span.broker() == range.broker()
-                    && span.fromOffset() == range.fromOffset()
-                    && span.records() == range.records())
+        .filter(span ->
+            span.broker() == range.broker()
+                && span.fromOffset() == range.fromOffset()
+                && span.records() == range.records())
         .findFirst()
-        .orElseGet(
-            () ->
-                new RecordSpan(
-                    id,
-                    range.broker(),
-                    range.fromOffset(),
-                    range.toOffset(),
-                    range.records(),
-                    Optional.empty(),
-                    Optional.empty()));
+        .orElseGet(() ->
+            new RecordSpan(
+                id,
+                range.broker(),
+                range.fromOffset(),
+                range.toOffset(),
+                range.records(),
+                Optional.empty(),
+                Optional.empty()));
   }
 
   /** The directory whose unrestored records lead up to this offset. */
@@ -277,11 +274,10 @@ final class PartitionEvents {
       boolean leadsUp = from < offset && offset <= end(event);
       if (leadsUp
           && statuses.stream()
-              .anyMatch(
-                  range ->
-                      range.status() == RecordStatus.PENDING
-                          && range.fromOffset() < offset
-                          && from < range.toOffset())) {
+              .anyMatch(range ->
+                  range.status() == RecordStatus.PENDING
+                      && range.fromOffset() < offset
+                      && from < range.toOffset())) {
         return Optional.of(event.directory());
       }
     }

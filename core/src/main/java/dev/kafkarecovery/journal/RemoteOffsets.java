@@ -112,10 +112,9 @@ public final class RemoteOffsets {
   public boolean listed(PartitionState partition, int leader) {
     return compared
         .filter(last -> last.nextLeader().equals(OptionalInt.of(leader)))
-        .filter(
-            last ->
-                last.listedInEpoch().stream()
-                    .anyMatch(epoch -> PartitionState.sameOutage(epoch, partition.leaderEpoch())))
+        .filter(last ->
+            last.listedInEpoch().stream()
+                .anyMatch(epoch -> PartitionState.sameOutage(epoch, partition.leaderEpoch())))
         .isPresent();
   }
 

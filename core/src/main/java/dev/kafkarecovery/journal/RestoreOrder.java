@@ -34,24 +34,22 @@ record RestoreOrder(List<Path> restorable, Set<Path> withFiles, Set<Path> first)
     siblings.keySet().removeIf(root -> !restorable.containsAll(SalvageContents.runFolders(root)));
     Map<Path, Map<TopicPartition, Long>> byName = new TreeMap<>();
     Set<Path> present = new HashSet<>();
-    pending.forEach(
-        (directory, records) -> {
-          Path named = siblings.getOrDefault(root(directory), 0L) > 1 ? root(directory) : directory;
-          Map<TopicPartition, Long> sums = byName.computeIfAbsent(named, any -> new TreeMap<>());
-          records.forEach((id, count) -> sums.merge(id, count, Long::sum));
-          if (withFiles.contains(directory)) {
-            present.add(named);
-          }
-        });
+    pending.forEach((directory, records) -> {
+      Path named = siblings.getOrDefault(root(directory), 0L) > 1 ? root(directory) : directory;
+      Map<TopicPartition, Long> sums = byName.computeIfAbsent(named, any -> new TreeMap<>());
+      records.forEach((id, count) -> sums.merge(id, count, Long::sum));
+      if (withFiles.contains(directory)) {
+        present.add(named);
+      }
+    });
     List<Unrestored> all = new ArrayList<>();
-    byName.forEach(
-        (named, records) ->
-            all.add(
-                new Unrestored(
-                    named,
-                    records.values().stream().mapToLong(Long::longValue).sum(),
-                    records.keySet(),
-                    !present.contains(named))));
+    byName.forEach((named, records) ->
+        all.add(
+            new Unrestored(
+                named,
+                records.values().stream().mapToLong(Long::longValue).sum(),
+                records.keySet(),
+                !present.contains(named))));
     all.sort(
         Comparator.comparing(Unrestored::filesMissing)
             .thenComparing(saved -> !first.contains(saved.directory())));

@@ -43,13 +43,12 @@ public final class ResumedState {
     for (Path journal : journals) {
       try {
         FileContent.of(journal, FileKind.JOURNAL)
-            .forEachLine(
-                (text, number) -> {
-                  if (!all.takeLine(text, clusterId, after)) {
-                    all.unread.add(
-                        "%s, line %d: its events are not understood".formatted(journal, number));
-                  }
-                });
+            .forEachLine((text, number) -> {
+              if (!all.takeLine(text, clusterId, after)) {
+                all.unread.add(
+                    "%s, line %d: its events are not understood".formatted(journal, number));
+              }
+            });
       } catch (FileException e) {
         all.unread.add(String.valueOf(e.getMessage()));
       }

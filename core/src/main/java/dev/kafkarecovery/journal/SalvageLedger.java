@@ -257,12 +257,11 @@ public final class SalvageLedger {
     Set<Integer> brokers = new TreeSet<>();
     summary(id)
         .toSave()
-        .forEach(
-            (broker, epoch) -> {
-              if (!disks.comparedSince(id, broker, epoch)) {
-                brokers.add(broker);
-              }
-            });
+        .forEach((broker, epoch) -> {
+          if (!disks.comparedSince(id, broker, epoch)) {
+            brokers.add(broker);
+          }
+        });
     return brokers;
   }
 
@@ -364,11 +363,9 @@ public final class SalvageLedger {
     Map<Boolean, List<StatusRange>> statuses =
         account.statuses().stream()
             .collect(
-                Collectors.partitioningBy(
-                    range ->
-                        onlyOld
-                            || held.stream()
-                                .anyMatch(own -> StatusLayers.overlap(own, range) > 0)));
+                Collectors.partitioningBy(range ->
+                    onlyOld
+                        || held.stream().anyMatch(own -> StatusLayers.overlap(own, range) > 0)));
     for (boolean isOld : onlyOld ? List.of(true) : List.of(true, false)) {
       (isOld ? old : open(account.id()))
           .add(
@@ -390,9 +387,8 @@ public final class SalvageLedger {
     Set<Path> needed = pending().keySet();
     Map<TopicPartition, PartitionEvents> past = new TreeMap<>();
     for (Map<TopicPartition, PartitionEvents> incident : List.of(earlier, partitions)) {
-      incident.forEach(
-          (id, events) ->
-              past.computeIfAbsent(id, PartitionEvents::new).addAll(events, statuses(events)));
+      incident.forEach((id, events) ->
+          past.computeIfAbsent(id, PartitionEvents::new).addAll(events, statuses(events)));
     }
     earlier.putAll(past);
     partitions.clear();
@@ -545,10 +541,9 @@ public final class SalvageLedger {
   /** Whether records were saved from a broker's logs, and not just from its remote segments. */
   public boolean anySavedFrom(int broker) {
     return partitions.values().stream()
-        .filter(
-            ledger ->
-                ledger.remote().compared().isEmpty()
-                    || disks.comparedSince(ledger.id(), broker, ReplicaLog.NO_EPOCH))
+        .filter(ledger ->
+            ledger.remote().compared().isEmpty()
+                || disks.comparedSince(ledger.id(), broker, ReplicaLog.NO_EPOCH))
         .flatMap(ledger -> ledger.saved().stream())
         .anyMatch(saved -> saved.span().broker() == broker);
   }
@@ -562,11 +557,10 @@ public final class SalvageLedger {
           .forEach(saved -> segmentsBefore(id, saved.span().fromOffset()).ifPresent(first::add));
     }
     Set<Path> withFiles =
-        pending(
-                events ->
-                    events.withoutFiles().isEmpty()
-                        ? statuses(events)
-                        : summary(events.id()).balance().statuses())
+        pending(events ->
+                events.withoutFiles().isEmpty()
+                    ? statuses(events)
+                    : summary(events.id()).balance().statuses())
             .keySet();
     return new RestoreOrder(restorable(), withFiles, first).of(pending());
   }

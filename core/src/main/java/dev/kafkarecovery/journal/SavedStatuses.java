@@ -65,10 +65,8 @@ record SavedStatuses(
     for (String topic : others) {
       layers.addBelow(
           accounted(topic).stream()
-              .filter(
-                  range ->
-                      range.status() != RecordStatus.PENDING
-                          && range.status() != RecordStatus.RESTORED)
+              .filter(range ->
+                  range.status() != RecordStatus.PENDING && range.status() != RecordStatus.RESTORED)
               .toList());
     }
     OffsetSet abandoned = abandoned();

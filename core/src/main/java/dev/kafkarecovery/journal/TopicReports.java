@@ -27,16 +27,15 @@ final class TopicReports {
                 Collectors.groupingBy(TopicPartition::topic, TreeMap::new, Collectors.toList()));
     List<IncidentReport.Topic> topics = new ArrayList<>();
     partitions.forEach((name, ids) -> topics.add(topic(name, ids, history)));
-    topics.removeIf(
-        topic ->
-            topic.outages().isEmpty()
-                && topic.balances().isEmpty()
-                && topic.totals().suspectTopics().isEmpty()
-                && topic.totals().unknowns().stream()
-                    .noneMatch(loss -> loss.cause() == UnknownLoss.Cause.REPLICA_FLAWED)
-                && !history
-                    .observations()
-                    .anyWithoutCluster(partitions.getOrDefault(topic.topic(), List.of())));
+    topics.removeIf(topic ->
+        topic.outages().isEmpty()
+            && topic.balances().isEmpty()
+            && topic.totals().suspectTopics().isEmpty()
+            && topic.totals().unknowns().stream()
+                .noneMatch(loss -> loss.cause() == UnknownLoss.Cause.REPLICA_FLAWED)
+            && !history
+                .observations()
+                .anyWithoutCluster(partitions.getOrDefault(topic.topic(), List.of())));
     return List.copyOf(topics);
   }
 
@@ -110,10 +109,9 @@ final class TopicReports {
       Optional<Outage> outage =
           history.salvage().summaries(id).stream()
               .flatMap(account -> account.outages().stream())
-              .filter(
-                  seen ->
-                      divergence.epoch() == Divergence.NO_EPOCH
-                          || Math.abs(divergence.epoch() - seen.leaderEpoch()) <= 1)
+              .filter(seen ->
+                  divergence.epoch() == Divergence.NO_EPOCH
+                      || Math.abs(divergence.epoch() - seen.leaderEpoch()) <= 1)
               .min(
                   Comparator.comparingInt(
                       seen -> Math.abs(divergence.epoch() - seen.leaderEpoch())));

@@ -100,13 +100,12 @@ final class AdminCalls implements AutoCloseable {
   /** A future does not tell its request, so the log names the method that waits for it. */
   private static String caller() {
     return StackWalker.getInstance()
-        .walk(
-            frames ->
-                frames
-                    .filter(frame -> !frame.getClassName().equals(AdminCalls.class.getName()))
-                    .findFirst()
-                    .map(frame -> frame.getFileName() + " " + frame.getMethodName())
-                    .orElse(""));
+        .walk(frames ->
+            frames
+                .filter(frame -> !frame.getClassName().equals(AdminCalls.class.getName()))
+                .findFirst()
+                .map(frame -> frame.getFileName() + " " + frame.getMethodName())
+                .orElse(""));
   }
 
   private static <T> Observed<T> get(Future<T> future, Deadline deadline)

@@ -147,12 +147,11 @@ record AssignmentRules(
         partition.withReassignment(inFlight.map(all -> withCompletion(all.get(partition.id()))));
     return restricted.isEmpty() && cordonBlocks
         ? moving
-        : moving.mapReplicas(
-            replica ->
-                replica.withRestriction(
-                    Optional.ofNullable(restricted.get(replica.broker()))
-                        .or(replica::restriction)
-                        .filter(kind -> cordonBlocks || kind != Restriction.CORDONED)));
+        : moving.mapReplicas(replica ->
+            replica.withRestriction(
+                Optional.ofNullable(restricted.get(replica.broker()))
+                    .or(replica::restriction)
+                    .filter(kind -> cordonBlocks || kind != Restriction.CORDONED)));
   }
 
   private Reassignment withCompletion(@Nullable Reassignment listed) {

@@ -72,12 +72,11 @@ final class BootstrapComparison implements AutoCloseable {
   private List<View> views(Map<String, Node> addresses, Set<String> serving, Duration timeLimit)
       throws InterruptedException {
     Deadline deadline = Deadline.after(timeLimit);
-    addresses.forEach(
-        (address, node) -> {
-          if (!asked.containsKey(address)) {
-            asked.put(address, client.ask(node, broker -> view(broker, deadline)));
-          }
-        });
+    addresses.forEach((address, node) -> {
+      if (!asked.containsKey(address)) {
+        asked.put(address, client.ask(node, broker -> view(broker, deadline)));
+      }
+    });
     // The patience begins once those have answered, so that it grows on a slow line or machine.
     for (Map.Entry<String, CompletableFuture<Observed<View>>> open : asked.entrySet()) {
       if (serving.contains(open.getKey())) {
@@ -157,11 +156,10 @@ final class BootstrapComparison implements AutoCloseable {
                 broker -> new MetadataReader(broker, deadline).metadata(Optional.empty())),
             deadline)
         .asOptional()
-        .map(
-            metadata ->
-                metadata.topics().stream()
-                    .map(topic -> topic.name() + " " + topic.topicId())
-                    .collect(Collectors.toSet()));
+        .map(metadata ->
+            metadata.topics().stream()
+                .map(topic -> topic.name() + " " + topic.topicId())
+                .collect(Collectors.toSet()));
   }
 
   /**

@@ -68,14 +68,13 @@ final class BrokerClient implements AutoCloseable {
     Peer(Node node) {
       this.node = node;
       thread =
-          Executors.newSingleThreadExecutor(
-              task -> {
-                Thread made = new Thread(task, "broker-" + address(node));
-                made.setDaemon(true);
-                // Logins load their classes by it. A thread of the JVM's common pool has another.
-                made.setContextClassLoader(BrokerClient.class.getClassLoader());
-                return made;
-              });
+          Executors.newSingleThreadExecutor(task -> {
+            Thread made = new Thread(task, "broker-" + address(node));
+            made.setDaemon(true);
+            // Logins load their classes by it. A thread of the JVM's common pool has another.
+            made.setContextClassLoader(BrokerClient.class.getClassLoader());
+            return made;
+          });
     }
   }
 
@@ -186,14 +185,13 @@ final class BrokerClient implements AutoCloseable {
   /** The addresses of brokers that have owed an answer, and sent nothing, for longer than this. */
   synchronized Set<String> notResponding(Duration time) {
     Set<String> silent = new TreeSet<>();
-    peers.forEach(
-        (address, peer) -> {
-          Long begun = peer.begun;
-          long since = System.nanoTime() - time.toNanos();
-          if (begun != null && since - begun > 0 && !peer.heard.since(since)) {
-            silent.add(address);
-          }
-        });
+    peers.forEach((address, peer) -> {
+      Long begun = peer.begun;
+      long since = System.nanoTime() - time.toNanos();
+      if (begun != null && since - begun > 0 && !peer.heard.since(since)) {
+        silent.add(address);
+      }
+    });
     return silent;
   }
 
@@ -335,12 +333,11 @@ final class BrokerClient implements AutoCloseable {
     }
     asked
         .keySet()
-        .forEach(
-            address ->
-                failures.put(
-                    address,
-                    new Observed.Unknown<>(
-                        Reason.NOT_RESPONDING, "no response within " + deadline.allowedText())));
+        .forEach(address ->
+            failures.put(
+                address,
+                new Observed.Unknown<>(
+                    Reason.NOT_RESPONDING, "no response within " + deadline.allowedText())));
     throw nobody(failures);
   }
 
@@ -386,9 +383,8 @@ final class BrokerClient implements AutoCloseable {
     Map<String, Node> byAddress = new LinkedHashMap<>();
     // Behind one bootstrap address there can be several brokers.
     preferred
-        .flatMap(
-            node ->
-                live.stream().filter(listed -> address(listed).equals(address(node))).findFirst())
+        .flatMap(node ->
+            live.stream().filter(listed -> address(listed).equals(address(node))).findFirst())
         .ifPresent(node -> byAddress.put(address(node), node));
     live.forEach(node -> byAddress.putIfAbsent(address(node), node));
     settings.bootstrapNodes().forEach(node -> byAddress.putIfAbsent(address(node), node));

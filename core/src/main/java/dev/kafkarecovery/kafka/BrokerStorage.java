@@ -42,11 +42,10 @@ record BrokerStorage(
             Collectors.groupingBy(
                 TopicPartition::topic,
                 Collectors.mapping(TopicPartition::partition, Collectors.toList())))
-        .forEach(
-            (topic, numbers) ->
-                request
-                    .topics()
-                    .add(new DescribableLogDirTopic().setTopic(topic).setPartitions(numbers)));
+        .forEach((topic, numbers) ->
+            request
+                .topics()
+                .add(new DescribableLogDirTopic().setTopic(topic).setPartitions(numbers)));
     return read(broker, request, deadline);
   }
 
@@ -58,11 +57,10 @@ record BrokerStorage(
 
   DiskUsage usage() {
     DiskUsage usage = new DiskUsage(directories, new HashMap<>(), new HashMap<>(), future);
-    replicas.forEach(
-        (id, storage) -> {
-          usage.sizes().put(id, storage.sizeBytes());
-          usage.places().put(id, storage.logDir());
-        });
+    replicas.forEach((id, storage) -> {
+      usage.sizes().put(id, storage.sizeBytes());
+      usage.places().put(id, storage.logDir());
+    });
     return usage;
   }
 

@@ -138,10 +138,9 @@ final class ClientSettings {
           tunnel.isPresent() || lookup == ClientDnsLookup.USE_ALL_DNS_IPS
               ? servers.stream()
                   .filter(server -> !server.isEmpty())
-                  .map(
-                      server ->
-                          InetSocketAddress.createUnresolved(
-                              Utils.getHost(server), Utils.getPort(server)))
+                  .map(server ->
+                      InetSocketAddress.createUnresolved(
+                          Utils.getHost(server), Utils.getPort(server)))
               : resolved.stream();
       return addresses
           .map(address -> new Node(--id[0], address.getHostString(), address.getPort()))

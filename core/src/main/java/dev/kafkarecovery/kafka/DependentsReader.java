@@ -40,19 +40,17 @@ final class DependentsReader {
     Map<Integer, CompletableFuture<Observed<ProducerStates>>> asked = new TreeMap<>();
     boolean none = neverHadTransactions(brokers, deadline);
     Map<Integer, Node> nodes = none ? Map.of() : new Leaders(brokers, health).nodes();
-    nodes.forEach(
-        (id, node) -> {
-          List<TopicPartition> held =
-              partitions.stream()
-                  .filter(state -> state.replica(id).filter(Replica::online).isPresent())
-                  .map(PartitionState::id)
-                  .toList();
-          asked.put(
-              id,
-              brokers.ask(
-                  node,
-                  broker -> ProducerStates.read(broker, held, ProducerStates.OPEN, deadline)));
-        });
+    nodes.forEach((id, node) -> {
+      List<TopicPartition> held =
+          partitions.stream()
+              .filter(state -> state.replica(id).filter(Replica::online).isPresent())
+              .map(PartitionState::id)
+              .toList();
+      asked.put(
+          id,
+          brokers.ask(
+              node, broker -> ProducerStates.read(broker, held, ProducerStates.OPEN, deadline)));
+    });
     boolean commitsVisible = commitsVisible(new Leaders(brokers, health), deadline);
     ConsumerGroups groups = repairs.groups(health, timeLimit);
     Set<TopicPartition> wanted =

@@ -44,10 +44,9 @@ record DynamicSettings(AdminCalls calls, Duration timeLimit) {
         Observed<Config> config = AdminCalls.await(read, deadline);
         boolean deleted =
             read.toCompletionStage()
-                .handle(
-                    (known, failure) ->
-                        failure != null
-                            && Errors.forException(failure) == Errors.UNKNOWN_TOPIC_OR_PARTITION)
+                .handle((known, failure) ->
+                    failure != null
+                        && Errors.forException(failure) == Errors.UNKNOWN_TOPIC_OR_PARTITION)
                 .toCompletableFuture()
                 .getNow(false);
         if (config.isUnknown(Observed.Reason.NOT_AUTHORIZED)) {

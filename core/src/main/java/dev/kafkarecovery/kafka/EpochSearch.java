@@ -39,13 +39,12 @@ final class EpochSearch {
     this.partition = partition;
     brokers =
         partition.replicas().stream()
-            .filter(
-                replica ->
-                    replica
-                        .log()
-                        .asOptional()
-                        .filter(log -> !log.empty() && !log.legacyFormat())
-                        .isPresent())
+            .filter(replica ->
+                replica
+                    .log()
+                    .asOptional()
+                    .filter(log -> !log.empty() && !log.legacyFormat())
+                    .isPresent())
             .map(replica -> replica.broker())
             .toList();
   }
@@ -150,20 +149,18 @@ final class EpochSearch {
     }
     return partition.withReplicas(
         partition.replicas().stream()
-            .map(
-                replica ->
-                    replica.withLog(replica.log().map(log -> withAnswers(replica.broker(), log))))
+            .map(replica ->
+                replica.withLog(replica.log().map(log -> withAnswers(replica.broker(), log))))
             .toList());
   }
 
   private ReplicaLog withAnswers(int broker, ReplicaLog log) {
     List<EpochEnd> epochs = new ArrayList<>(log.epochs());
-    answers.forEach(
-        (lookup, found) -> {
-          if (lookup.broker() == broker) {
-            found.filter(end -> !epochs.contains(end)).ifPresent(epochs::add);
-          }
-        });
+    answers.forEach((lookup, found) -> {
+      if (lookup.broker() == broker) {
+        found.filter(end -> !epochs.contains(end)).ifPresent(epochs::add);
+      }
+    });
     epochs.sort(Comparator.comparingInt(EpochEnd::epoch).reversed());
     ReplicaLog known = log.withEpochs(epochs);
     return misstating.contains(broker) ? known.withEpochsLost() : known;

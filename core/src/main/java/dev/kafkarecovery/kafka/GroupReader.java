@@ -91,9 +91,8 @@ record GroupReader(Leaders leaders, Duration timeLimit) {
       readCommits(list(available, progress), progress);
     }
 
-    progress.listingFailure.ifPresent(
-        why ->
-            found.unknown().add("Some consumer groups could not be listed (%s).".formatted(why)));
+    progress.listingFailure.ifPresent(why ->
+        found.unknown().add("Some consumer groups could not be listed (%s).".formatted(why)));
     List<GroupListing> shareGroups = new ArrayList<>();
     for (GroupListing group : progress.listed.values()) {
       var commits = progress.commits.get(group.groupId());
@@ -193,9 +192,8 @@ record GroupReader(Leaders leaders, Duration timeLimit) {
       throws InterruptedException {
     while (!unread.isEmpty()) {
       Map<Integer, List<String>> round = new HashMap<>();
-      unread.forEach(
-          (id, groups) ->
-              round.put(id, groups.subList(0, Math.min(GROUPS_PER_CALL, groups.size()))));
+      unread.forEach((id, groups) ->
+          round.put(id, groups.subList(0, Math.min(GROUPS_PER_CALL, groups.size()))));
       Map<Integer, Node> nodes = leaders.nodes();
       nodes.keySet().retainAll(round.keySet());
       Deadline deadline = Deadline.after(timeLimit);
@@ -215,9 +213,8 @@ record GroupReader(Leaders leaders, Duration timeLimit) {
           }
         } else {
           var why = answer.getValue().why().orElseThrow();
-          groups.forEach(
-              name ->
-                  progress.commits.putIfAbsent(name, Observed.unknown(why.reason(), why.detail())));
+          groups.forEach(name ->
+              progress.commits.putIfAbsent(name, Observed.unknown(why.reason(), why.detail())));
         }
       }
     }
@@ -321,10 +318,8 @@ record GroupReader(Leaders leaders, Duration timeLimit) {
     }
     probes.values().forEach(id -> faults.put(id, CoordinatorFault.NO_ANSWER));
     List<TopicPartition> loaded = new ArrayList<>(led);
-    loaded.removeIf(
-        id ->
-            faults.containsKey(id)
-                || leaders.health().partition(id).orElseThrow().mayHideRecords());
+    loaded.removeIf(id ->
+        faults.containsKey(id) || leaders.health().partition(id).orElseThrow().mayHideRecords());
     behind(broker, loaded, deadline).forEach(id -> faults.put(id, CoordinatorFault.BEHIND));
     return faults;
   }

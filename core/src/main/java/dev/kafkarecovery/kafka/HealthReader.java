@@ -47,15 +47,14 @@ record HealthReader(
             broker -> new MetadataReader(broker, deadline).metadata(topics),
             deadline);
     List<MissingEvidence> gaps = new ArrayList<>(seen.gaps());
-    gaps.removeIf(
-        gap ->
-            Set.of(
-                    MissingEvidence.Kind.KEEP_DOWN,
-                    MissingEvidence.Kind.LOG_DIRS,
-                    MissingEvidence.Kind.GUESSED_LOG_DIRS,
-                    MissingEvidence.Kind.LOG_FILE,
-                    MissingEvidence.Kind.PROGRESS)
-                .contains(gap.kind()));
+    gaps.removeIf(gap ->
+        Set.of(
+                MissingEvidence.Kind.KEEP_DOWN,
+                MissingEvidence.Kind.LOG_DIRS,
+                MissingEvidence.Kind.GUESSED_LOG_DIRS,
+                MissingEvidence.Kind.LOG_FILE,
+                MissingEvidence.Kind.PROGRESS)
+            .contains(gap.kind()));
     List<String> unknown = new ArrayList<>();
     Map<Integer, Broker> all = new TreeMap<>();
     seen.brokers().forEach(broker -> all.put(broker.id(), broker));
@@ -143,9 +142,8 @@ record HealthReader(
       throws InterruptedException {
     List<PartitionHealth> waiting =
         partitions.values().stream()
-            .filter(
-                partition ->
-                    !Collections.disjoint(partition.reassignment().adding(), partition.down()))
+            .filter(partition ->
+                !Collections.disjoint(partition.reassignment().adding(), partition.down()))
             .toList();
     if (waiting.isEmpty()) {
       return;

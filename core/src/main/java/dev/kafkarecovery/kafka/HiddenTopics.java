@@ -116,9 +116,8 @@ final class HiddenTopics {
           : answers.values().stream()
               .flatMap(answer -> answer.why().stream())
               .findFirst()
-              .flatMap(
-                  why ->
-                      gap((why.reason() == Reason.NOT_AUTHORIZED ? "" : UNCHECKED) + why.detail()));
+              .flatMap(why ->
+                  gap((why.reason() == Reason.NOT_AUTHORIZED ? "" : UNCHECKED) + why.detail()));
     } catch (ClusterException e) {
       return gap(UNCHECKED + e.getMessage());
     } catch (InterruptedException e) {

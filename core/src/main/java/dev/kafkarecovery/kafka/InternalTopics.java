@@ -92,23 +92,19 @@ record InternalTopics(Leaders leaders, AdminCalls calls, Deadline deadline) {
             Observed.Reason.NOT_AUTHORIZED, "it needs DESCRIBE_CONFIGS on the cluster");
       }
       result.configs().stream()
-          .filter(
-              resourceResult ->
-                  resourceResult.value() != null && FACTORS.containsValue(resourceResult.name()))
-          .forEach(
-              resourceResult ->
-                  values.put(
-                      resourceResult.name(), Integer.valueOf(resourceResult.value().strip())));
+          .filter(resourceResult ->
+              resourceResult.value() != null && FACTORS.containsValue(resourceResult.name()))
+          .forEach(resourceResult ->
+              values.put(resourceResult.name(), Integer.valueOf(resourceResult.value().strip())));
     }
     int live = (int) leaders.health().cluster().brokers().stream().filter(Broker::live).count();
     return absent.stream()
-        .map(
-            name ->
-                new MissingTopic(
-                    name,
-                    FACTORS.getOrDefault(name, ""),
-                    values.getOrDefault(FACTORS.get(name), 0),
-                    live))
+        .map(name ->
+            new MissingTopic(
+                name,
+                FACTORS.getOrDefault(name, ""),
+                values.getOrDefault(FACTORS.get(name), 0),
+                live))
         .filter(topic -> topic.replicas() > live)
         .toList();
   }

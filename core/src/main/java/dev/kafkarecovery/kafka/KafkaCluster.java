@@ -174,11 +174,8 @@ public final class KafkaCluster implements Cluster {
     route.addAll(known.values());
     // Behind a port-forward only the bootstrap address answers.
     source
-        .filter(
-            node ->
-                route.stream()
-                    .map(BrokerClient::address)
-                    .noneMatch(BrokerClient.address(node)::equals))
+        .filter(node ->
+            route.stream().map(BrokerClient::address).noneMatch(BrokerClient.address(node)::equals))
         .ifPresent(route::add);
     return controllerBrokers.reachableFirst(route);
   }

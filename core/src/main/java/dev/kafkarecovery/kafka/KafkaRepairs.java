@@ -178,9 +178,8 @@ final class KafkaRepairs implements ClusterRepairs, AutoCloseable {
     Map<Integer, DiskUsage> disks = new TreeMap<>();
     brokers
         .askAll(new Leaders(brokers, health).nodes(), question, deadline)
-        .forEach(
-            (id, answer) ->
-                answer.asOptional().ifPresent(storage -> disks.put(id, storage.usage())));
+        .forEach((id, answer) ->
+            answer.asOptional().ifPresent(storage -> disks.put(id, storage.usage())));
     return disks;
   }
 
@@ -340,10 +339,9 @@ final class KafkaRepairs implements ClusterRepairs, AutoCloseable {
           admin.alterShareGroupOffsets(group, starts, options).all(), permission, deadline);
     }
     Map<org.apache.kafka.common.TopicPartition, OffsetAndMetadata> commits = new HashMap<>();
-    offsets.forEach(
-        (id, commit) ->
-            commits.put(
-                AdminCalls.toKafka(id), new OffsetAndMetadata(commit.offset(), commit.metadata())));
+    offsets.forEach((id, commit) ->
+        commits.put(
+            AdminCalls.toKafka(id), new OffsetAndMetadata(commit.offset(), commit.metadata())));
     var options = new AlterConsumerGroupOffsetsOptions().timeoutMs(AdminCalls.millis(deadline));
     return AdminCalls.answer(
         admin.alterConsumerGroupOffsets(group, commits, options).all(), permission, deadline);

@@ -67,24 +67,22 @@ record LeaderLogReader(
     Map<TopicPartition, EpochEnd> ends = lookUp(epochs, logs::remove);
     List<EpochClaim> claims = new ArrayList<>();
     Map<TopicPartition, Integer> adjacent = new HashMap<>();
-    epochs.forEach(
-        (id, epoch) -> {
-          EpochEnd end = ends.get(id);
-          LeaderLog log = logs.get(id);
-          if (end != null
-              && log != null
-              && end.epoch() == epoch
-              && end.endOffset() > log.startOffset()) {
-            PartitionHealth partition = Objects.requireNonNull(partitions.get(id));
-            EpochClaim claim =
-                new EpochClaim(id, partition.topicId(), partition.leaderEpoch(), end);
-            // The present epoch may have no record yet.
-            if (Math.max(epoch, claim.adjacentEpoch()) < partition.leaderEpoch()) {
-              claims.add(claim);
-              adjacent.put(id, claim.adjacentEpoch());
-            }
-          }
-        });
+    epochs.forEach((id, epoch) -> {
+      EpochEnd end = ends.get(id);
+      LeaderLog log = logs.get(id);
+      if (end != null
+          && log != null
+          && end.epoch() == epoch
+          && end.endOffset() > log.startOffset()) {
+        PartitionHealth partition = Objects.requireNonNull(partitions.get(id));
+        EpochClaim claim = new EpochClaim(id, partition.topicId(), partition.leaderEpoch(), end);
+        // The present epoch may have no record yet.
+        if (Math.max(epoch, claim.adjacentEpoch()) < partition.leaderEpoch()) {
+          claims.add(claim);
+          adjacent.put(id, claim.adjacentEpoch());
+        }
+      }
+    });
     Map<TopicPartition, EpochEnd> answers = lookUp(adjacent, logs::remove);
     // Every check asks for the epoch of each commit, so only a refuted claim is worth records.
     claims.removeIf(
@@ -95,14 +93,13 @@ record LeaderLogReader(
     }
     ends.putAll(broker.forgottenEpochs().check(claims, new ReplicaFetcher(broker, deadline)));
 
-    epochs.forEach(
-        (id, epoch) -> {
-          EpochEnd end = ends.get(id);
-          LeaderLog log = logs.get(id);
-          if (end != null && log != null) {
-            log.epochs().put(epoch, end);
-          }
-        });
+    epochs.forEach((id, epoch) -> {
+      EpochEnd end = ends.get(id);
+      LeaderLog log = logs.get(id);
+      if (end != null && log != null) {
+        log.epochs().put(epoch, end);
+      }
+    });
   }
 
   private Map<TopicPartition, EpochEnd> lookUp(
@@ -113,15 +110,12 @@ record LeaderLogReader(
       return ends;
     }
     Map<String, OffsetForLeaderTopic> topics = new HashMap<>();
-    epochs.forEach(
-        (id, epoch) ->
-            topics
-                .computeIfAbsent(id.topic(), name -> new OffsetForLeaderTopic().setTopic(name))
-                .partitions()
-                .add(
-                    new OffsetForLeaderPartition()
-                        .setPartition(id.partition())
-                        .setLeaderEpoch(epoch)));
+    epochs.forEach((id, epoch) ->
+        topics
+            .computeIfAbsent(id.topic(), name -> new OffsetForLeaderTopic().setTopic(name))
+            .partitions()
+            .add(
+                new OffsetForLeaderPartition().setPartition(id.partition()).setLeaderEpoch(epoch)));
     var request =
         OffsetsForLeaderEpochRequest.Builder.forConsumer(
             new OffsetForLeaderTopicCollection(topics.values().iterator()));

@@ -102,12 +102,9 @@ final class LeaderReader {
       }
     }
     Map<TopicPartition, Service> watched = watch(trailing);
-    described.replaceAll(
-        partition ->
-            partition.answered(
-                partition.minIsr(),
-                capped,
-                watched.getOrDefault(partition.id(), partition.service())));
+    described.replaceAll(partition ->
+        partition.answered(
+            partition.minIsr(), capped, watched.getOrDefault(partition.id(), partition.service())));
     Set<String> tiered = topicsWith(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG, configs);
     Set<String> uploading = new HashSet<>(tiered);
     uploading.removeAll(topicsWith(TopicConfig.REMOTE_LOG_COPY_DISABLE_CONFIG, configs));

@@ -48,13 +48,12 @@ record Leaders(BrokerClient brokers, ClusterHealth health) {
         brokers.askAll(
             nodes, id -> broker -> question.ask(broker, led.getOrDefault(id, List.of())), deadline);
     List<Reply<T>> replies = new ArrayList<>();
-    led.forEach(
-        (id, own) ->
-            replies.add(
-                new Reply<>(
-                    own,
-                    answers.getOrDefault(
-                        id, Observed.unknown(Observed.Reason.NOT_LIVE, "no leader responds")))));
+    led.forEach((id, own) ->
+        replies.add(
+            new Reply<>(
+                own,
+                answers.getOrDefault(
+                    id, Observed.unknown(Observed.Reason.NOT_LIVE, "no leader responds")))));
     return replies;
   }
 }

@@ -50,18 +50,16 @@ final class LoginFault {
       return Optional.of("its certificate has expired");
     }
     if (chain.stream()
-        .anyMatch(
-            cause ->
-                cause instanceof CertPathBuilderException
-                    || cause instanceof CertPathValidatorException)) {
+        .anyMatch(cause ->
+            cause instanceof CertPathBuilderException
+                || cause instanceof CertPathValidatorException)) {
       return Optional.of("its certificate is not signed by a CA in ssl.truststore.*");
     }
     return chain.stream()
         .filter(CertificateException.class::isInstance)
         .findFirst()
-        .map(
-            cause ->
-                "its certificate does not match the host name (%s)".formatted(cause.getMessage()));
+        .map(cause ->
+            "its certificate does not match the host name (%s)".formatted(cause.getMessage()));
   }
 
   /** What else went wrong, by what the TLS of the JDK says. */

@@ -67,9 +67,8 @@ final class MetadataReader {
       Map<Integer, Node> nodes = new TreeMap<>();
       brokers.values().stream()
           .filter(Broker::live)
-          .forEach(
-              broker ->
-                  nodes.put(broker.id(), new Node(broker.id(), broker.host(), broker.port())));
+          .forEach(broker ->
+              nodes.put(broker.id(), new Node(broker.id(), broker.host(), broker.port())));
       return nodes;
     }
   }
@@ -213,10 +212,9 @@ final class MetadataReader {
               partition.leaderEpoch(),
               partition.replicaNodes(),
               partition.replicaNodes().stream()
-                  .filter(
-                      id ->
-                          metadata.brokers().find(id) != null
-                              && !partition.offlineReplicas().contains(id))
+                  .filter(id ->
+                      metadata.brokers().find(id) != null
+                          && !partition.offlineReplicas().contains(id))
                   .toList()));
     }
     return leaders;
@@ -268,13 +266,12 @@ final class MetadataReader {
       throws BrokerException, InterruptedException {
     DescribeClusterRequestData request =
         new DescribeClusterRequestData().setIncludeFencedBrokers(true);
-    return ifSupported(
-        () ->
-            List.copyOf(
-                broker
-                    .send(RawRequests.of(request), DescribeClusterResponse.class, deadline)
-                    .data()
-                    .brokers()));
+    return ifSupported(() ->
+        List.copyOf(
+            broker
+                .send(RawRequests.of(request), DescribeClusterResponse.class, deadline)
+                .data()
+                .brokers()));
   }
 
   private interface Request<T> {

@@ -60,15 +60,13 @@ record ProducerStates(
       reply
           .value()
           .asOptional()
-          .ifPresent(
-              some -> {
-                all.found.addAll(some.found);
-                all.unread.putAll(some.unread);
-                some.newest.forEach(
-                    (producer, epoch) -> all.newest.merge(producer, epoch, Math::max));
-                all.lastWriteMs.putAll(some.lastWriteMs);
-                all.transactional.addAll(some.transactional);
-              });
+          .ifPresent(some -> {
+            all.found.addAll(some.found);
+            all.unread.putAll(some.unread);
+            some.newest.forEach((producer, epoch) -> all.newest.merge(producer, epoch, Math::max));
+            all.lastWriteMs.putAll(some.lastWriteMs);
+            all.transactional.addAll(some.transactional);
+          });
     }
     return all;
   }

@@ -145,12 +145,11 @@ record QuorumReader(BrokerClient brokers, BrokerDisks disks) {
     return ENDPOINT
         .matcher(settings.getOrDefault(key, ""))
         .results()
-        .map(
-            match ->
-                new Node(
-                    match.group(1) == null ? -1 : Integer.parseInt(match.group(1)),
-                    match.group(2),
-                    Integer.parseInt(match.group(3))))
+        .map(match ->
+            new Node(
+                match.group(1) == null ? -1 : Integer.parseInt(match.group(1)),
+                match.group(2),
+                Integer.parseInt(match.group(3))))
         .toList();
   }
 

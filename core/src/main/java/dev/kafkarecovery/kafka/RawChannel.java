@@ -133,14 +133,13 @@ final class RawChannel implements AutoCloseable {
   <T> T ask(short key, Consumer<Writable> body, Answer<T> answer)
       throws BrokerException, InterruptedException {
     ByteBufferAccessor bytes = exchange(key, body);
-    return readable(
-        () -> {
-          int tags = bytes.readUnsignedVarint();
-          if (tags != 0) {
-            throw new IllegalArgumentException("tagged fields in the header");
-          }
-          return answer.read(bytes);
-        });
+    return readable(() -> {
+      int tags = bytes.readUnsignedVarint();
+      if (tags != 0) {
+        throw new IllegalArgumentException("tagged fields in the header");
+      }
+      return answer.read(bytes);
+    });
   }
 
   private interface Parse<T> {

@@ -86,12 +86,11 @@ final class ReplicaCollector {
                             topic -> policies.containsKey(topic) && policies.get(topic).tiered(),
                             refresh),
             deadline);
-    answers.forEach(
-        (id, answer) -> {
-          if (answer instanceof Observed.Unknown<?> why) {
-            gaps.add(new MissingEvidence(MissingEvidence.Kind.BROKER_LOGS, "" + id, why.detail()));
-          }
-        });
+    answers.forEach((id, answer) -> {
+      if (answer instanceof Observed.Unknown<?> why) {
+        gaps.add(new MissingEvidence(MissingEvidence.Kind.BROKER_LOGS, "" + id, why.detail()));
+      }
+    });
     // Without a live replica, other brokers' directories matter: as a hint, and for new replicas.
     boolean stranded =
         partitions.stream()
@@ -99,10 +98,9 @@ final class ReplicaCollector {
     readStorage(
         byBroker,
         live.keySet().stream()
-            .filter(
-                id ->
-                    answers.get(id) instanceof Observed.Known<?>
-                        || (stranded && !answers.containsKey(id)))
+            .filter(id ->
+                answers.get(id) instanceof Observed.Known<?>
+                    || (stranded && !answers.containsKey(id)))
             .toList());
     int logDirs =
         storage.values().stream().mapToInt(storage -> storage.directories().size()).max().orElse(0);
@@ -132,11 +130,10 @@ final class ReplicaCollector {
   }
 
   private PartitionState withStorage(PartitionState partition) {
-    return partition.mapReplicas(
-        replica ->
-            Optional.ofNullable(storage.get(replica.broker()))
-                .map(known -> known.describe(partition.id(), replica))
-                .orElse(replica));
+    return partition.mapReplicas(replica ->
+        Optional.ofNullable(storage.get(replica.broker()))
+            .map(known -> known.describe(partition.id(), replica))
+            .orElse(replica));
   }
 
   /** The broker with its log directories, if they were read. */
@@ -157,11 +154,10 @@ final class ReplicaCollector {
       Map<Integer, Observed<Map<TopicPartition, Observed<ReplicaLog>>>> answers) {
     return partition.withReplicas(
         partition.replicas().stream()
-            .map(
-                replica ->
-                    Optional.ofNullable(answers.get(replica.broker()))
-                        .map(answer -> withLog(partition, replica, answer))
-                        .orElse(replica))
+            .map(replica ->
+                Optional.ofNullable(answers.get(replica.broker()))
+                    .map(answer -> withLog(partition, replica, answer))
+                    .orElse(replica))
             .toList());
   }
 
@@ -229,11 +225,10 @@ final class ReplicaCollector {
       open.values().removeIf(search -> search.next().isEmpty());
     }
     return partitions.stream()
-        .map(
-            partition ->
-                Optional.ofNullable(searches.get(partition.id()))
-                    .map(EpochSearch::result)
-                    .orElse(partition))
+        .map(partition ->
+            Optional.ofNullable(searches.get(partition.id()))
+                .map(EpochSearch::result)
+                .orElse(partition))
         .toList();
   }
 

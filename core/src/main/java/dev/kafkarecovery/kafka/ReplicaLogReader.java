@@ -132,14 +132,12 @@ final class ReplicaLogReader {
       open.forEach((partition, search) -> lookups.put(partition, search.next()));
       Map<TopicPartition, Optional<EpochEnd>> answers = epochs(lookups);
       open.keySet().removeIf(partition -> !answers.containsKey(partition.id()));
-      open.forEach(
-          (partition, search) ->
-              search.answer(answers.getOrDefault(partition.id(), Optional.empty())));
+      open.forEach((partition, search) ->
+          search.answer(answers.getOrDefault(partition.id(), Optional.empty())));
       open.values().removeIf(LastEpochSearch::done);
     }
-    searches.forEach(
-        (partition, search) ->
-            logs.computeIfPresent(partition.id(), (id, log) -> withLastEpoch(log, search)));
+    searches.forEach((partition, search) ->
+        logs.computeIfPresent(partition.id(), (id, log) -> withLastEpoch(log, search)));
   }
 
   private static Observed<ReplicaLog> withLastEpoch(
@@ -150,9 +148,8 @@ final class ReplicaLogReader {
     }
     Optional<EpochEnd> last = search.result();
     // Without any epoch Kafka cannot read its remote segments either.
-    return log.map(
-        known ->
-            last.isPresent() ? known.withEpochs(List.of(last.get())) : emptyAt(known.endOffset()));
+    return log.map(known ->
+        last.isPresent() ? known.withEpochs(List.of(last.get())) : emptyAt(known.endOffset()));
   }
 
   private static ReplicaLog emptyAt(long offset) {
@@ -177,13 +174,12 @@ final class ReplicaLogReader {
     Map<TopicPartition, Observed<Long>> starts =
         fetcher.offsets(
             sameEnd.keySet(), RawRequests.DEBUGGING_REPLICA, ListOffsetsRequest.EARLIEST_TIMESTAMP);
-    sameEnd.forEach(
-        (id, log) -> {
-          if (Observed.known(log.startOffset()).equals(starts.get(id))) {
-            logs.put(id, Observed.known(log));
-            open.remove(id);
-          }
-        });
+    sameEnd.forEach((id, log) -> {
+      if (Observed.known(log.startOffset()).equals(starts.get(id))) {
+        logs.put(id, Observed.known(log));
+        open.remove(id);
+      }
+    });
   }
 
   private void readLastBatches(
@@ -257,9 +253,8 @@ final class ReplicaLogReader {
   Map<TopicPartition, Optional<EpochEnd>> epochs(Map<PartitionState, Integer> lookups)
       throws BrokerException, InterruptedException {
     List<Position> positions = new ArrayList<>();
-    lookups.forEach(
-        (partition, epoch) ->
-            positions.add(Position.endOf(partition.id(), partition.topicId(), epoch)));
+    lookups.forEach((partition, epoch) ->
+        positions.add(Position.endOf(partition.id(), partition.topicId(), epoch)));
     return fetcher.epochEnds(positions);
   }
 
@@ -275,41 +270,37 @@ final class ReplicaLogReader {
     Map<TopicPartition, Optional<EpochEnd>> found = epochs(lookups);
     Map<PartitionState, Integer> adjacent = new HashMap<>();
     Map<TopicPartition, EpochClaim> claims = new HashMap<>();
-    lookups.forEach(
-        (partition, epoch) -> {
-          EpochEnd end = found.getOrDefault(partition.id(), Optional.empty()).orElse(null);
-          if (end != null && end.epoch() == epoch && end.endOffset() > 0) {
-            EpochClaim claim =
-                new EpochClaim(partition.id(), partition.topicId(), partition.leaderEpoch(), end);
-            claims.put(partition.id(), claim);
-            adjacent.put(partition, claim.adjacentEpoch());
-          }
-        });
+    lookups.forEach((partition, epoch) -> {
+      EpochEnd end = found.getOrDefault(partition.id(), Optional.empty()).orElse(null);
+      if (end != null && end.epoch() == epoch && end.endOffset() > 0) {
+        EpochClaim claim =
+            new EpochClaim(partition.id(), partition.topicId(), partition.leaderEpoch(), end);
+        claims.put(partition.id(), claim);
+        adjacent.put(partition, claim.adjacentEpoch());
+      }
+    });
     Map<TopicPartition, Optional<EpochEnd>> answers = epochs(adjacent);
     claims
         .values()
-        .removeIf(
-            claim ->
-                answers
-                    .getOrDefault(claim.id(), Optional.empty())
-                    .filter(claim::confirmedBy)
-                    .isPresent());
+        .removeIf(claim ->
+            answers
+                .getOrDefault(claim.id(), Optional.empty())
+                .filter(claim::confirmedBy)
+                .isPresent());
     found.keySet().removeAll(claims.keySet());
     forgotten
         .check(claims.values(), fetcher)
-        .forEach(
-            (id, end) -> {
-              found.put(id, Optional.of(end));
-              if (end.endOffset() < Objects.requireNonNull(claims.get(id)).end().endOffset()) {
-                misstated.accept(id);
-              }
-            });
+        .forEach((id, end) -> {
+          found.put(id, Optional.of(end));
+          if (end.endOffset() < Objects.requireNonNull(claims.get(id)).end().endOffset()) {
+            misstated.accept(id);
+          }
+        });
     withoutCheckpoint(lookups, found)
-        .forEach(
-            (id, end) -> {
-              found.put(id, Optional.of(end));
-              misstated.accept(id);
-            });
+        .forEach((id, end) -> {
+          found.put(id, Optional.of(end));
+          misstated.accept(id);
+        });
     return found;
   }
 
@@ -321,22 +312,20 @@ final class ReplicaLogReader {
       Map<PartitionState, Integer> lookups, Map<TopicPartition, Optional<EpochEnd>> answers)
       throws BrokerException, InterruptedException {
     List<EpochClaim> claims = new ArrayList<>();
-    lookups.forEach(
-        (partition, epoch) -> {
-          Optional<EpochEnd> answer = answers.get(partition.id());
-          if (answer != null && answer.isEmpty()) {
-            partition
-                .log(brokerId)
-                .ifPresent(
-                    log ->
-                        claims.add(
-                            new EpochClaim(
-                                partition.id(),
-                                partition.topicId(),
-                                partition.leaderEpoch(),
-                                new EpochEnd(epoch, log.endOffset()))));
-          }
-        });
+    lookups.forEach((partition, epoch) -> {
+      Optional<EpochEnd> answer = answers.get(partition.id());
+      if (answer != null && answer.isEmpty()) {
+        partition
+            .log(brokerId)
+            .ifPresent(log ->
+                claims.add(
+                    new EpochClaim(
+                        partition.id(),
+                        partition.topicId(),
+                        partition.leaderEpoch(),
+                        new EpochEnd(epoch, log.endOffset()))));
+      }
+    });
     Map<TopicPartition, EpochEnd> ends = forgotten.check(claims, fetcher);
     // A claim stands only if the records were deleted meanwhile, and then it shows nothing.
     claims.forEach(claim -> ends.remove(claim.id(), claim.end()));

@@ -78,14 +78,13 @@ public final class SecretValues {
   private static String hide(String text, Map<String, String> labels) {
     Map<String, String> found = new HashMap<>();
     String lower = text.toLowerCase(Locale.ROOT);
-    labels.forEach(
-        (piece, label) -> {
-          if (lower.contains(piece.toLowerCase(Locale.ROOT))) {
-            found.put(piece.toLowerCase(Locale.ROOT), label);
-            // The lower case of a letter can be two characters, which no longer match it.
-            found.put(piece, label);
-          }
-        });
+    labels.forEach((piece, label) -> {
+      if (lower.contains(piece.toLowerCase(Locale.ROOT))) {
+        found.put(piece.toLowerCase(Locale.ROOT), label);
+        // The lower case of a letter can be two characters, which no longer match it.
+        found.put(piece, label);
+      }
+    });
     if (found.isEmpty()) {
       return text;
     }
@@ -96,10 +95,9 @@ public final class SecretValues {
             .collect(Collectors.joining("|"));
     return Pattern.compile("(?iu)(?<!\\p{Alnum})(?:" + pieces + ")(?!\\p{Alnum})")
         .matcher(text)
-        .replaceAll(
-            piece ->
-                Matcher.quoteReplacement(
-                    found.getOrDefault(piece.group().toLowerCase(Locale.ROOT), "<a value>")));
+        .replaceAll(piece ->
+            Matcher.quoteReplacement(
+                found.getOrDefault(piece.group().toLowerCase(Locale.ROOT), "<a value>")));
   }
 
   /** A copy for stack traces. */

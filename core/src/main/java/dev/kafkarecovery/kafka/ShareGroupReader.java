@@ -33,13 +33,8 @@ record ShareGroupReader(Leaders leaders, Duration timeLimit) {
         groups.stream()
             .map(GroupListing::groupId)
             .collect(
-                Collectors.groupingBy(
-                    name ->
-                        leaders
-                            .health()
-                            .coordinator(ClusterHealth.OFFSETS, name)
-                            .orElseThrow()
-                            .id()));
+                Collectors.groupingBy(name ->
+                    leaders.health().coordinator(ClusterHealth.OFFSETS, name).orElseThrow().id()));
     Deadline deadline = Deadline.after(timeLimit);
     Map<String, DescribeShareGroupOffsetsResponseGroup> answers = new HashMap<>();
     Leaders.Question<List<DescribeShareGroupOffsetsResponseGroup>> question =
@@ -69,11 +64,10 @@ record ShareGroupReader(Leaders leaders, Duration timeLimit) {
         new DescribeShareGroupOffsetsRequestData()
             .setGroups(
                 names.stream()
-                    .map(
-                        name ->
-                            new DescribeShareGroupOffsetsRequestGroup()
-                                .setGroupId(name)
-                                .setTopics(null))
+                    .map(name ->
+                        new DescribeShareGroupOffsetsRequestGroup()
+                            .setGroupId(name)
+                            .setTopics(null))
                     .toList());
     return broker
         .send(

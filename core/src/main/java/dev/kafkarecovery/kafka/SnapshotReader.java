@@ -224,9 +224,8 @@ final class SnapshotReader implements AutoCloseable {
             withSupplied(logs.brokers().stream().map(unreachable::describe).toList()),
             metadata.totalPartitions(),
             logs.partitions().stream()
-                .map(
-                    partition ->
-                        rules.join().describe(topics.describe(partition), found.inFlight()))
+                .map(partition ->
+                    rules.join().describe(topics.describe(partition), found.inFlight()))
                 .toList(),
             gaps,
             quorum,
@@ -338,11 +337,10 @@ final class SnapshotReader implements AutoCloseable {
     Deadline deadline = Deadline.after(RULES_LIMIT);
     return controllerBrokers
         .ask(way.get(), broker -> AssignmentRules.read(broker, all.values(), deadline))
-        .thenApply(
-            answer -> {
-              answer.asOptional().ifPresent(read -> knownRules.put(all, read));
-              return answer.asOptional().orElse(fallback);
-            })
+        .thenApply(answer -> {
+          answer.asOptional().ifPresent(read -> knownRules.put(all, read));
+          return answer.asOptional().orElse(fallback);
+        })
         .completeOnTimeout(fallback, RULES_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
   }
 

@@ -41,16 +41,13 @@ record TieredReplicaReader(Leaders leaders, Duration timeLimit) {
       return TieredReplicas.NONE;
     }
     List<PartitionHealth> tiered =
-        health.where(
-            partition ->
-                partition.leader() >= 0
-                    && health.uploadingTopics().contains(partition.id().topic()));
+        health.where(partition ->
+            partition.leader() >= 0 && health.uploadingTopics().contains(partition.id().topic()));
     Map<TopicPartition, TieredReplicas> results = judge(tiered);
     List<PartitionHealth> suspects =
         tiered.stream()
-            .filter(
-                partition ->
-                    !results.getOrDefault(partition.id(), TieredReplicas.NONE).affected().isEmpty())
+            .filter(partition ->
+                !results.getOrDefault(partition.id(), TieredReplicas.NONE).affected().isEmpty())
             .toList();
     if (!suspects.isEmpty()) {
       Thread.sleep(SETTLING.toMillis());
@@ -160,10 +157,8 @@ record TieredReplicaReader(Leaders leaders, Duration timeLimit) {
       Observed<Long> logStart, Observed<Long> localStart, Observed<Long> uploaded) {
     Observed<OptionalLong> last =
         uploaded.map(offset -> offset < 0 ? OptionalLong.empty() : OptionalLong.of(offset));
-    return logStart.flatMap(
-        start ->
-            localStart.flatMap(
-                local -> last.map(upload -> new UploadOffsets(start, local, upload))));
+    return logStart.flatMap(start ->
+        localStart.flatMap(local -> last.map(upload -> new UploadOffsets(start, local, upload))));
   }
 
   private static Observed<Long> offset(

@@ -61,12 +61,11 @@ final class TopicSettings {
             .filter(this::due)
             .map(partition -> partition.id().topic())
             .distinct()
-            .map(
-                topic ->
-                    new DescribeConfigsResource()
-                        .setResourceType(ConfigResource.Type.TOPIC.id())
-                        .setResourceName(topic)
-                        .setConfigurationKeys(KEYS))
+            .map(topic ->
+                new DescribeConfigsResource()
+                    .setResourceType(ConfigResource.Type.TOPIC.id())
+                    .setResourceName(topic)
+                    .setConfigurationKeys(KEYS))
             .toList();
     if (!topics.isEmpty()) {
       Deadline renewal = Deadline.after(currentFor);

@@ -118,12 +118,11 @@ record TransactionReader(Leaders leaders, Duration timeLimit) {
         first.unread(),
         stuck,
         known.entrySet().stream()
-            .map(
-                entry ->
-                    new ProducerEpochs(
-                        entry.getKey(),
-                        entry.getValue(),
-                        first.newest().getOrDefault(entry.getKey(), 0)))
+            .map(entry ->
+                new ProducerEpochs(
+                    entry.getKey(),
+                    entry.getValue(),
+                    first.newest().getOrDefault(entry.getKey(), 0)))
             .filter(epochs -> epochs.rolledBack() || stuck.contains(epochs.name()))
             .sorted(Comparator.comparing(ProducerEpochs::name))
             .toList(),
@@ -151,21 +150,18 @@ record TransactionReader(Leaders leaders, Duration timeLimit) {
             transaction -> mayRefuseMarker(transaction, known.get(transaction.producerId()), since),
             Deadline.after(timeLimit))
         .found()
-        .forEach(
-            transaction ->
-                suspects.merge(transaction.producerId(), transaction.producerEpoch(), Math::max));
+        .forEach(transaction ->
+            suspects.merge(transaction.producerId(), transaction.producerEpoch(), Math::max));
     // A coordinator also gives up on a marker that was fenced, whatever epoch the partition shows.
-    known.forEach(
-        (producer, state) -> {
-          if (state.state().startsWith("Prepare") && state.startedMs() < since && writable(state)) {
-            suspects.putIfAbsent(producer, state.producerEpoch());
-          }
-        });
+    known.forEach((producer, state) -> {
+      if (state.state().startsWith("Prepare") && state.startedMs() < since && writable(state)) {
+        suspects.putIfAbsent(producer, state.producerEpoch());
+      }
+    });
     if (suspects.entrySet().stream()
-        .anyMatch(
-            entry ->
-                Objects.requireNonNull(known.get(entry.getKey())).producerEpoch()
-                    == entry.getValue())) {
+        .anyMatch(entry ->
+            Objects.requireNonNull(known.get(entry.getKey())).producerEpoch()
+                == entry.getValue())) {
       Thread.sleep(LASTING.toMillis());
     }
     Set<String> stuck = new TreeSet<>();

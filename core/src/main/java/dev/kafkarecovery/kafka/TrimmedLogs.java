@@ -62,11 +62,10 @@ final class TrimmedLogs {
 
   private static PartitionState withMark(PartitionState partition) {
     List<Replica> replicas = new ArrayList<>(partition.replicas());
-    replicas.replaceAll(
-        replica ->
-            replica.broker() == partition.leader().orElseThrow()
-                ? replica.withStorage(replica.storage().map(Replica.Storage::asTrimmed))
-                : replica);
+    replicas.replaceAll(replica ->
+        replica.broker() == partition.leader().orElseThrow()
+            ? replica.withStorage(replica.storage().map(Replica.Storage::asTrimmed))
+            : replica);
     return partition.withReplicas(replicas);
   }
 

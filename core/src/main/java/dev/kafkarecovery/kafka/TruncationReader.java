@@ -26,32 +26,29 @@ record TruncationReader(ReplicaFetcher fetcher, Function<TopicPartition, String>
     Map<TopicPartition, Observed<Long>> ends =
         fetcher.offsets(
             records.keySet(), RawRequests.DEBUGGING_REPLICA, ListOffsetsRequest.LATEST_TIMESTAMP);
-    records.forEach(
-        (id, offsets) -> {
-          Observed<Long> end = ends.getOrDefault(id, Observed.unknown(Observed.Reason.FAILED, ""));
-          if (!end.isUnknown(Observed.Reason.NOT_AUTHORIZED)
-              && !end.isUnknown(Observed.Reason.NO_REPLICA)) {
-            OffsetSet inLog = offsets.before(end.asOptional().orElse(Long.MAX_VALUE));
-            left.put(id, inLog);
-            open.put(id, new ArrayDeque<>(inLog.ranges()));
-          }
-        });
+    records.forEach((id, offsets) -> {
+      Observed<Long> end = ends.getOrDefault(id, Observed.unknown(Observed.Reason.FAILED, ""));
+      if (!end.isUnknown(Observed.Reason.NOT_AUTHORIZED)
+          && !end.isUnknown(Observed.Reason.NO_REPLICA)) {
+        OffsetSet inLog = offsets.before(end.asOptional().orElse(Long.MAX_VALUE));
+        left.put(id, inLog);
+        open.put(id, new ArrayDeque<>(inLog.ranges()));
+      }
+    });
     open.values().removeIf(Queue::isEmpty);
     // A request takes one epoch for each partition.
     while (!open.isEmpty()) {
       List<Position> positions = new ArrayList<>();
-      open.forEach(
-          (id, ranges) ->
-              positions.add(Position.endOf(id, topicIds.apply(id), ranges.element().epoch())));
+      open.forEach((id, ranges) ->
+          positions.add(Position.endOf(id, topicIds.apply(id), ranges.element().epoch())));
       Map<TopicPartition, Optional<EpochEnd>> answers = fetcher.epochEnds(positions);
-      open.forEach(
-          (id, ranges) -> {
-            EpochRange range = ranges.remove();
-            Optional<EpochEnd> end = answers.getOrDefault(id, Optional.empty());
-            if (end.isPresent() && end.get().endOffset() <= range.from()) {
-              left.merge(id, new OffsetSet(List.of(range)), OffsetSet::minus);
-            }
-          });
+      open.forEach((id, ranges) -> {
+        EpochRange range = ranges.remove();
+        Optional<EpochEnd> end = answers.getOrDefault(id, Optional.empty());
+        if (end.isPresent() && end.get().endOffset() <= range.from()) {
+          left.merge(id, new OffsetSet(List.of(range)), OffsetSet::minus);
+        }
+      });
       open.values().removeIf(Queue::isEmpty);
     }
     left.values().removeIf(OffsetSet::isEmpty);

@@ -41,13 +41,11 @@ record UnreachableBrokers(ClusterMetadata metadata, Map<Integer, String> failure
 
   /** The partition with the reason why its logs were not requested. */
   PartitionState unread(PartitionState partition) {
-    return partition.mapReplicas(
-        replica ->
-            replica.online()
-                ? replica.withLog(
-                    Observed.unknown(
-                        Reason.UNREACHABLE, failures.getOrDefault(replica.broker(), "")))
-                : replica);
+    return partition.mapReplicas(replica ->
+        replica.online()
+            ? replica.withLog(
+                Observed.unknown(Reason.UNREACHABLE, failures.getOrDefault(replica.broker(), "")))
+            : replica);
   }
 
   /** Adds a gap for each broker that has none yet, or one for all if none answers. */
@@ -65,25 +63,21 @@ record UnreachableBrokers(ClusterMetadata metadata, Map<Integer, String> failure
               addresses + (failures.size() > NAMED ? ", ..." : "")));
       return;
     }
-    failures.forEach(
-        (id, why) -> {
-          String subject = id.toString();
-          gaps.replaceAll(
-              gap ->
-                  gap.kind() == MissingEvidence.Kind.LOG_DIRS && gap.subject().equals(subject)
-                      ? new MissingEvidence(
-                          gap.kind(),
-                          subject,
-                          "its partition logs are not read until the controller has fenced it")
-                      : gap);
-          if (gaps.stream()
-              .noneMatch(
-                  gap ->
-                      gap.kind() == MissingEvidence.Kind.BROKER_LOGS
-                          && gap.subject().equals(subject))) {
-            gaps.add(new MissingEvidence(MissingEvidence.Kind.UNREACHABLE, subject, why));
-          }
-        });
+    failures.forEach((id, why) -> {
+      String subject = id.toString();
+      gaps.replaceAll(gap ->
+          gap.kind() == MissingEvidence.Kind.LOG_DIRS && gap.subject().equals(subject)
+              ? new MissingEvidence(
+                  gap.kind(),
+                  subject,
+                  "its partition logs are not read until the controller has fenced it")
+              : gap);
+      if (gaps.stream()
+          .noneMatch(gap ->
+              gap.kind() == MissingEvidence.Kind.BROKER_LOGS && gap.subject().equals(subject))) {
+        gaps.add(new MissingEvidence(MissingEvidence.Kind.UNREACHABLE, subject, why));
+      }
+    });
   }
 
   /** In ZooKeeper mode the controller is a broker, which may be healthy but unreachable. */

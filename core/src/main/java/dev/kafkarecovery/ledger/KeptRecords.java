@@ -141,12 +141,11 @@ final class KeptRecords {
 
   Set<Integer> flawedLeaders(OffsetSet putBack) {
     Set<Integer> brokers = new TreeSet<>();
-    flawsOfLeaders.forEach(
-        (broker, flaws) -> {
-          if (!flaws.minusOffsets(putBack).isEmpty()) {
-            brokers.add(broker);
-          }
-        });
+    flawsOfLeaders.forEach((broker, flaws) -> {
+      if (!flaws.minusOffsets(putBack).isEmpty()) {
+        brokers.add(broker);
+      }
+    });
     return brokers;
   }
 

@@ -274,11 +274,10 @@ final class OfflinePeriod {
     change.ifPresent(known -> inSync.addAll(known.lastInSync()));
     logs.removeIf(log -> !inSync.contains(log.broker()));
     return logs.stream()
-        .mapToLong(
-            log ->
-                log.flawed().isEmpty() && !damaged(log)
-                    ? Math.max(log.start(), expired.getOrDefault(log.broker(), 0L))
-                    : 0)
+        .mapToLong(log ->
+            log.flawed().isEmpty() && !damaged(log)
+                ? Math.max(log.start(), expired.getOrDefault(log.broker(), 0L))
+                : 0)
         .min()
         .orElse(0);
   }

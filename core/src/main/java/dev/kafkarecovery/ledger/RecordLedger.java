@@ -205,14 +205,13 @@ public final class RecordLedger {
         continue;
       }
       period.elected = Optional.of(log);
-      decide(
-          () -> {
-            leaders.compare(reading, log);
-            boolean inSyncKnown = period.endedByUs() || !period.inSync().isEmpty();
-            if (inSyncKnown && !period.inSync().contains(leader)) {
-              leaders.cutBefore(reading, log, period.deletedBefore());
-            }
-          });
+      decide(() -> {
+        leaders.compare(reading, log);
+        boolean inSyncKnown = period.endedByUs() || !period.inSync().isEmpty();
+        if (inSyncKnown && !period.inSync().contains(leader)) {
+          leaders.cutBefore(reading, log, period.deletedBefore());
+        }
+      });
     }
     if (period.endedByUs() && period.elected.isPresent()) {
       List<LogReading> live =
@@ -544,12 +543,11 @@ public final class RecordLedger {
     Map<Integer, UnknownLoss.Cause> unread = new UnreadLogs(period, leaders).find();
     new SkippedRecords(period).find().forEach(unread::putIfAbsent);
     Set<Integer> stopped = new TreeSet<>();
-    unread.forEach(
-        (broker, cause) -> {
-          if (!period.followed.contains(broker) && !cause.needsElections()) {
-            stopped.add(broker);
-          }
-        });
+    unread.forEach((broker, cause) -> {
+      if (!period.followed.contains(broker) && !cause.needsElections()) {
+        stopped.add(broker);
+      }
+    });
     // Beside an unread log, the traces of an election by others may show more than the readings.
     boolean read =
         !period.readings.isEmpty()

@@ -23,10 +23,9 @@ public record ShortReturn(int epoch, OffsetSet dropped, boolean unread) {
     List<Divergence> news = new ArrayList<>();
     for (ShortReturn back : returns) {
       if (journalled.stream()
-          .noneMatch(
-              known ->
-                  PartitionState.sameOutage(back.epoch, known.epoch())
-                      || PartitionState.sameOutage(known.epoch(), back.epoch))) {
+          .noneMatch(known ->
+              PartitionState.sameOutage(back.epoch, known.epoch())
+                  || PartitionState.sameOutage(known.epoch(), back.epoch))) {
         back.divergence(answer).ifPresent(news::add);
       }
     }

@@ -387,10 +387,8 @@ final class BrokerInspection implements AutoCloseable {
     boolean diskChecked =
         known
             .verdict()
-            .filter(
-                verdict ->
-                    !verdict.has(StartRisk.Kind.RUNNING)
-                        && !verdict.has(StartRisk.Kind.DISK_NOT_READ))
+            .filter(verdict ->
+                !verdict.has(StartRisk.Kind.RUNNING) && !verdict.has(StartRisk.Kind.DISK_NOT_READ))
             .isPresent();
     BrokerStart start =
         new BrokerStart(

@@ -56,13 +56,11 @@ public final class DiskReplicas {
     disks
         .listing()
         .holders()
-        .forEach(
-            (id, brokers) -> {
-              if (wanted.test(id)) {
-                held.add(
-                    leaderless(id, ANY_TOPIC_ID, withoutLogs(brokers, Observed.Reason.NOT_LIVE)));
-              }
-            });
+        .forEach((id, brokers) -> {
+          if (wanted.test(id)) {
+            held.add(leaderless(id, ANY_TOPIC_ID, withoutLogs(brokers, Observed.Reason.NOT_LIVE)));
+          }
+        });
     Map<String, Boolean> tiered = new HashMap<>();
     if (!disks.listing().usesTieredStorage()) {
       held.forEach(partition -> tiered.put(partition.id().topic(), false));
@@ -112,12 +110,11 @@ public final class DiskReplicas {
     for (NodeDisk node : nodes) {
       Set<TopicPartition> known = new HashSet<>(node.partitions());
       known.addAll(metadata(node).map(MetadataRecords::partitions).orElse(assignments.keySet()));
-      assignments.forEach(
-          (id, brokers) -> {
-            if (brokers.contains(node.node()) && !known.contains(id)) {
-              newcomers.computeIfAbsent(id, any -> new ArrayList<>()).add(node.node());
-            }
-          });
+      assignments.forEach((id, brokers) -> {
+        if (brokers.contains(node.node()) && !known.contains(id)) {
+          newcomers.computeIfAbsent(id, any -> new ArrayList<>()).add(node.node());
+        }
+      });
     }
     return newcomers;
   }

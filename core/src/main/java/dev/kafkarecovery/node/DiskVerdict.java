@@ -173,12 +173,11 @@ final class DiskVerdict {
     for (StorageDirectory directory : disk.directories()) {
       directory
           .logs()
-          .forEach(
-              (id, log) -> {
-                if (log.hasRecords() && !cluster.partitions().containsKey(id)) {
-                  unknown.add(id);
-                }
-              });
+          .forEach((id, log) -> {
+            if (log.hasRecords() && !cluster.partitions().containsKey(id)) {
+              unknown.add(id);
+            }
+          });
     }
     return unknown;
   }
@@ -322,10 +321,9 @@ final class DiskVerdict {
                 .flatMap(known -> known.directoryId(partition.topicId(), id.partition()));
         boolean wasHere =
             disk.directories().stream()
-                .anyMatch(
-                    directory ->
-                        directory.held(id)
-                            || assigned.equals(Optional.of(directory.meta().directoryId())));
+                .anyMatch(directory ->
+                    directory.held(id)
+                        || assigned.equals(Optional.of(directory.meta().directoryId())));
         if (!assignedSince && !wasHere) {
           absent.add(id);
         }
@@ -349,9 +347,8 @@ final class DiskVerdict {
     boolean wereItsOwn =
         evidence.records().isPresent()
             ? logs.stream()
-                .anyMatch(
-                    log ->
-                        evidence.records().get().topicIds().contains(log.topicId().orElseThrow()))
+                .anyMatch(log ->
+                    evidence.records().get().topicIds().contains(log.topicId().orElseThrow()))
             : directory.meta().clusterId().equals(cluster.snapshot().clusterId());
     if (!knowsNode(cluster.snapshot()) || !wereItsOwn) {
       add(Kind.TOPICS_UNKNOWN, directory.path().toString());

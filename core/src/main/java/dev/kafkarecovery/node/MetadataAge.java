@@ -39,10 +39,8 @@ final class MetadataAge {
         evidence.cluster().filter(view -> !view.snapshot().has(MissingEvidence.Kind.CONTROLLER));
     if (active.isEmpty()) {
       return own.filter(any -> evidence.voter().orElse(false))
-          .flatMap(
-              log ->
-                  newerLogs(
-                      disk, log.existingTopicIds(), log.leaderEpochs(), "its own metadata log"))
+          .flatMap(log ->
+              newerLogs(disk, log.existingTopicIds(), log.leaderEpochs(), "its own metadata log"))
           .or(() -> gap);
     }
     return newerLogs(disk, active.get()).or(() -> gap);
@@ -69,15 +67,14 @@ final class MetadataAge {
     for (StorageDirectory directory : disk.directories()) {
       directory
           .logs()
-          .forEach(
-              (id, log) -> {
-                Integer epoch = epochs.get(id);
-                boolean unknown =
-                    epoch == null || (epoch >= 0 && log.lastEpoch().orElse(epoch) > epoch);
-                if (unknown && log.topicId().filter(topicIds::contains).isPresent()) {
-                  newer.add(id);
-                }
-              });
+          .forEach((id, log) -> {
+            Integer epoch = epochs.get(id);
+            boolean unknown =
+                epoch == null || (epoch >= 0 && log.lastEpoch().orElse(epoch) > epoch);
+            if (unknown && log.topicId().filter(topicIds::contains).isPresent()) {
+              newer.add(id);
+            }
+          });
     }
     return newer.isEmpty()
         ? Optional.empty()

@@ -74,10 +74,9 @@ public final class MetadataComparison {
             .reduce((older, newer) -> newer)
             .filter(gap -> gap.state() != MetadataGap.State.CLOSED);
     Optional<ClusterView> active =
-        cluster.filter(
-            view ->
-                ClusterLookup.hasController(view.snapshot())
-                    && !view.controllers().orElseThrow().zooKeeper());
+        cluster.filter(view ->
+            ClusterLookup.hasController(view.snapshot())
+                && !view.controllers().orElseThrow().zooKeeper());
     if (active.isEmpty() || disk.running()) {
       return earlier;
     }
@@ -109,11 +108,10 @@ public final class MetadataComparison {
     return earlier
         .filter(gap -> gap.state() == State.PROVEN && !isBack(gap.missing()))
         .or(() -> provenMissing().map(record -> gapAt(record, State.PROVEN)))
-        .or(
-            () ->
-                canCompareTail()
-                    ? Optional.empty()
-                    : earlier.filter(gap -> gap.state() == State.SUSPECTED).or(this::suspected));
+        .or(() ->
+            canCompareTail()
+                ? Optional.empty()
+                : earlier.filter(gap -> gap.state() == State.SUSPECTED).or(this::suspected));
   }
 
   private MetadataGap gapAt(Position missing, State state) {
@@ -138,12 +136,10 @@ public final class MetadataComparison {
         .or(() -> committedByAge().filter(this::lacks))
         .or(() -> own.tail().snapshot().filter(this::lacks))
         // No leader drops records of its own epoch, and no broker acts on uncommitted ones.
-        .or(
-            () ->
-                end.filter(
-                    record ->
-                        record.epoch() == quorum.epoch()
-                            || MetadataAge.newerLogs(disk, cluster).isPresent()))
+        .or(() ->
+            end.filter(record ->
+                record.epoch() == quorum.epoch()
+                    || MetadataAge.newerLogs(disk, cluster).isPresent()))
         .or(this::usedProducerIds);
   }
 
@@ -168,12 +164,10 @@ public final class MetadataComparison {
     }
     List<MetadataTraces.Log> logs = MetadataTraces.of(disk).logs();
     return missing.stream()
-        .filter(
-            block ->
-                logs.stream()
-                    .anyMatch(
-                        log ->
-                            log.producerId() >= block.first() && log.producerId() < block.next()))
+        .filter(block ->
+            logs.stream()
+                .anyMatch(
+                    log -> log.producerId() >= block.first() && log.producerId() < block.next()))
         .map(MetadataTail.ProducerIds::position)
         .reduce((older, newer) -> newer);
   }
@@ -189,10 +183,9 @@ public final class MetadataComparison {
   private boolean lacks(Position record) {
     return live.lacks(record)
         || quorum.members().stream()
-            .anyMatch(
-                voter ->
-                    voter.id() == quorum.leader()
-                        && voter.endOffset() > 0
-                        && voter.endOffset() <= record.offset());
+            .anyMatch(voter ->
+                voter.id() == quorum.leader()
+                    && voter.endOffset() > 0
+                    && voter.endOffset() <= record.offset());
   }
 }

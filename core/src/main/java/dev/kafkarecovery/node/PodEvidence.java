@@ -31,11 +31,10 @@ final class PodEvidence {
     if (pod.runs()) {
       lastEnd
           .filter(fault -> !byLog.start().faults().contains(fault))
-          .ifPresent(
-              fault ->
-                  notes.add(
-                      "Its last run ended because %s. %s"
-                          .formatted(fault.clause(), String.join(" ", fault.advice()))));
+          .ifPresent(fault ->
+              notes.add(
+                  "Its last run ended because %s. %s"
+                      .formatted(fault.clause(), String.join(" ", fault.advice()))));
       return byLog.with(start(byLog.start().faults(), byLog.start().loadedEnds(), notes));
     }
     List<StartFault> faults = new ArrayList<>(byLog.start().faults());

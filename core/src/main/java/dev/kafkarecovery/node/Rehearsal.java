@@ -105,11 +105,10 @@ record Rehearsal(List<StartFault> faults, StartVerdict verdict, Optional<Remedy>
               RemedyConditions.of(
                   evidence.disk(), evidence.user(), operations, List.copyOf(costs), after)));
     } catch (RemedyConditions.NotLastingException e) {
-      faults.replaceAll(
-          fault ->
-              fault.withAdvice(
-                  "There is no script: %s. Copy the log directory to a volume, and run this again on that."
-                      .formatted(e.getMessage())));
+      faults.replaceAll(fault ->
+          fault.withAdvice(
+              "There is no script: %s. Copy the log directory to a volume, and run this again on that."
+                  .formatted(e.getMessage())));
       return new Rehearsal(faults, verdict, Optional.empty());
     }
   }

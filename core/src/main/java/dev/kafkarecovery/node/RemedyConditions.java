@@ -184,13 +184,9 @@ public final class RemedyConditions {
     }
     Optional<Remedy.Stamp> stamp =
         disk.stat(path)
-            .map(
-                stat ->
-                    new Remedy.Stamp(
-                        stat.inode(),
-                        stat.directory(),
-                        stat.size(),
-                        stat.modified().getEpochSecond()));
+            .map(stat ->
+                new Remedy.Stamp(
+                    stat.inode(), stat.directory(), stat.size(), stat.modified().getEpochSecond()));
     preconditions.putIfAbsent(path, new Remedy.Precondition(path, stamp));
   }
 

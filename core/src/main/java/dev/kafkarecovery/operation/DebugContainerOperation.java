@@ -128,14 +128,13 @@ public final class DebugContainerOperation
       Deadline.after(LIMIT)
           .poll(new Backoff(300, 1_000), () -> stop.getAsBoolean() || settled(refusals));
       List<Result> results = new ArrayList<>();
-      refusals.forEach(
-          (pod, refusal) -> {
-            String late = "Kubernetes has not done it yet: see kubectl describe pod " + pod.name();
-            String problem = done(pod) ? "" : refusal.isEmpty() ? late : refusal;
-            journal.write(
-                "reader-answered", Map.of("pod", pod.name(), "action", action, "problem", problem));
-            results.add(new Result(pod, problem));
-          });
+      refusals.forEach((pod, refusal) -> {
+        String late = "Kubernetes has not done it yet: see kubectl describe pod " + pod.name();
+        String problem = done(pod) ? "" : refusal.isEmpty() ? late : refusal;
+        journal.write(
+            "reader-answered", Map.of("pod", pod.name(), "action", action, "problem", problem));
+        results.add(new Result(pod, problem));
+      });
       return new Readers(results);
     }
   }

@@ -93,10 +93,9 @@ final class DivergentTails {
     // A broker that has run since has another log.
     comparisons
         .values()
-        .removeIf(
-            last ->
-                last.partition().brokers(Replica::onDisk).stream()
-                    .anyMatch(broker -> health.hasLoaded(broker, last.partition().id())));
+        .removeIf(last ->
+            last.partition().brokers(Replica::onDisk).stream()
+                .anyMatch(broker -> health.hasLoaded(broker, last.partition().id())));
     Set<Integer> live = health.liveBrokers();
     Set<TopicPartition> wanted = new HashSet<>();
     for (Map.Entry<Integer, Set<TopicPartition>> disk : sources.onDisks().entrySet()) {
@@ -164,19 +163,18 @@ final class DivergentTails {
   /** A log without a tail matters only where an election is known. */
   Map<TopicPartition, List<Compared>> disks(ClusterHealth health, Set<TopicPartition> recorded) {
     Map<TopicPartition, List<Compared>> disks = new HashMap<>();
-    comparisons.forEach(
-        (id, comparison) -> {
-          boolean current =
-              health
-                  .partition(id)
-                  .filter(partition -> partition.leaderEpoch() == comparison.leaderEpoch())
-                  .isPresent();
-          boolean anyTail =
-              comparison.logs().stream().anyMatch(disk -> disk.from() < disk.log().endOffset());
-          if (current && (anyTail || recorded.contains(id))) {
-            disks.put(id, comparison.logs());
-          }
-        });
+    comparisons.forEach((id, comparison) -> {
+      boolean current =
+          health
+              .partition(id)
+              .filter(partition -> partition.leaderEpoch() == comparison.leaderEpoch())
+              .isPresent();
+      boolean anyTail =
+          comparison.logs().stream().anyMatch(disk -> disk.from() < disk.log().endOffset());
+      if (current && (anyTail || recorded.contains(id))) {
+        disks.put(id, comparison.logs());
+      }
+    });
     return disks;
   }
 

@@ -43,12 +43,11 @@ public record DoubtfulDisks(ElectionSources sources, Map<Integer, Set<TopicParti
   Map<Integer, UnsavedRecords.Doubt> all() {
     Map<Integer, UnsavedRecords.Doubt> doubts = new TreeMap<>();
     forSave(expected.keySet())
-        .forEach(
-            (broker, why) -> {
-              boolean endangered =
-                  sources.oldCopy(broker).isPresent() || !sources.hasAllDirectories(broker);
-              doubts.put(broker, new UnsavedRecords.Doubt(why, endangered));
-            });
+        .forEach((broker, why) -> {
+          boolean endangered =
+              sources.oldCopy(broker).isPresent() || !sources.hasAllDirectories(broker);
+          doubts.put(broker, new UnsavedRecords.Doubt(why, endangered));
+        });
     return doubts;
   }
 

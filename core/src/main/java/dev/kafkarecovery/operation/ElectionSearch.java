@@ -154,16 +154,15 @@ public final class ElectionSearch {
         traced.of(truncation.id()).add(truncation, leader);
       }
     }
-    disks.forEach(
-        (id, logs) -> {
-          LeaderLog leader = leaders.get(id);
-          if (leader != null) {
-            for (Compared disk : logs) {
-              Tail tail = tails.tail(id, disk, logs, leader);
-              traced.of(id).add(tail, sources.lastUsed(disk.broker(), disk.log()));
-            }
-          }
-        });
+    disks.forEach((id, logs) -> {
+      LeaderLog leader = leaders.get(id);
+      if (leader != null) {
+        for (Compared disk : logs) {
+          Tail tail = tails.tail(id, disk, logs, leader);
+          traced.of(id).add(tail, sources.lastUsed(disk.broker(), disk.log()));
+        }
+      }
+    });
     addSalvaged(traced, recorded);
 
     List<RepairEvent> news = news(traced, leaders, groups, now);
@@ -259,9 +258,8 @@ public final class ElectionSearch {
     truncations.forEach(truncation -> want(epochs, truncation.id(), truncation.epoch()));
     epochs
         .keySet()
-        .removeIf(
-            id ->
-                traced.health().partition(id).filter(partition -> !partition.offline()).isEmpty());
+        .removeIf(id ->
+            traced.health().partition(id).filter(partition -> !partition.offline()).isEmpty());
     return epochs;
   }
 
@@ -272,17 +270,14 @@ public final class ElectionSearch {
     Map<TopicPartition, List<GroupCommit>> commits = takeCommits(groups, traced);
     traced
         .partitions()
-        .forEach(
-            (id, elections) -> {
-              List<ExternalElection> found =
-                  elections.result(
-                      Optional.ofNullable(leaders.get(id)),
-                      commits.getOrDefault(id, List.of()),
-                      now);
-              if (!found.isEmpty() && !found.equals(traced.history().repairs().external().of(id))) {
-                news.add(new RepairEvent.ExternalElectionsFound(id, found));
-              }
-            });
+        .forEach((id, elections) -> {
+          List<ExternalElection> found =
+              elections.result(
+                  Optional.ofNullable(leaders.get(id)), commits.getOrDefault(id, List.of()), now);
+          if (!found.isEmpty() && !found.equals(traced.history().repairs().external().of(id))) {
+            news.add(new RepairEvent.ExternalElectionsFound(id, found));
+          }
+        });
     return news;
   }
 
@@ -356,10 +351,9 @@ public final class ElectionSearch {
       return Set.of();
     }
     Set<TopicPartition> ids = history.concerned();
-    ids.removeIf(
-        id ->
-            health.partition(id).filter(partition -> !partition.offline()).isEmpty()
-                || Collections.disjoint(history.salvage().wantedDisks(id), supplied));
+    ids.removeIf(id ->
+        health.partition(id).filter(partition -> !partition.offline()).isEmpty()
+            || Collections.disjoint(history.salvage().wantedDisks(id), supplied));
     history.observations().hints().flawed().all().forEach(flaw -> ids.add(flaw.id()));
     return ids;
   }

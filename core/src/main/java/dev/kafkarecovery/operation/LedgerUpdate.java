@@ -64,10 +64,9 @@ public record LedgerUpdate(RecoveryContext context) {
     boolean electionsListed =
         ElectionTraces.anyCurrentMetadataLog(
             searched.stream()
-                .filter(
-                    source ->
-                        source.since().stream()
-                            .noneMatch(first -> first.instant().isAfter(begun.get())))
+                .filter(source ->
+                    source.since().stream()
+                        .noneMatch(first -> first.instant().isAfter(begun.get())))
                 .toList());
     List<IncidentEvent> news = history.salvage().testFiles();
     news.addAll(answers(history, health, ids, electionsListed));

@@ -299,9 +299,8 @@ public final class RecoveryContext {
     return new Change(
         this,
         journal,
-        salvage.map(
-            target ->
-                new SalvageTarget(directory(target), target.folderPerRun(), target.bestEffort())));
+        salvage.map(target ->
+            new SalvageTarget(directory(target), target.folderPerRun(), target.bestEffort())));
   }
 
   synchronized void elected(Collection<TopicPartition> partitions) {

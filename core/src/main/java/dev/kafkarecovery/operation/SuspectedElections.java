@@ -57,10 +57,8 @@ public final class SuspectedElections {
                   .cluster()
                   .lastKnownLeaders(
                       health.where(PartitionHealth::offline), context.settings().checkTimeout()));
-      raised.removeIf(
-          suspicion ->
-              !allStale(
-                  health.partition(suspicion.id()).orElseThrow(), suspicion.broker(), behind));
+      raised.removeIf(suspicion ->
+          !allStale(health.partition(suspicion.id()).orElseThrow(), suspicion.broker(), behind));
       open.addAll(raised);
     }
   }
@@ -111,10 +109,9 @@ public final class SuspectedElections {
     }
     Instant back = history.uptimes().lastReturn(broker);
     return history.outages(id).stream()
-            .anyMatch(
-                outage ->
-                    outage.backOnlineAt().orElse(Instant.MAX).isAfter(back)
-                        && outage.leader().orElse(-1) != broker)
+            .anyMatch(outage ->
+                outage.backOnlineAt().orElse(Instant.MAX).isAfter(back)
+                    && outage.leader().orElse(-1) != broker)
         || history.repairs().external().of(id).stream()
             .anyMatch(election -> election.foundAt().isAfter(back));
   }
@@ -136,15 +133,13 @@ public final class SuspectedElections {
     Map<TopicPartition, Instant> proven = new HashMap<>();
     elections.stream()
         .filter(ExternalElection::proven)
-        .forEach(
-            election ->
-                proven.merge(
-                    election.id(), election.foundAt(), BinaryOperator.maxBy(Instant::compareTo)));
-    open.removeIf(
-        suspicion ->
-            proven
-                .getOrDefault(suspicion.id(), Instant.MIN)
-                .isAfter(history.uptimes().lastReturn(suspicion.broker())));
+        .forEach(election ->
+            proven.merge(
+                election.id(), election.foundAt(), BinaryOperator.maxBy(Instant::compareTo)));
+    open.removeIf(suspicion ->
+        proven
+            .getOrDefault(suspicion.id(), Instant.MIN)
+            .isAfter(history.uptimes().lastReturn(suspicion.broker())));
   }
 
   /**
@@ -160,14 +155,13 @@ public final class SuspectedElections {
             .filter(election -> !election.returned())
             .collect(Collectors.groupingBy(ElectionTraces.Elected::id));
     Instant begun = history.continuedBy(health.cluster()).orElse(Instant.MAX);
-    open.removeIf(
-        suspicion -> {
-          Instant since = traces.coveredSince().get(suspicion.broker());
-          boolean covered = since != null && (!suspicion.rejoined() || since.isBefore(begun));
-          return covered
-              && elections.getOrDefault(suspicion.id(), List.of()).stream()
-                  .allMatch(earlier -> earlier.rejoined().contains(suspicion.broker()));
-        });
+    open.removeIf(suspicion -> {
+      Instant since = traces.coveredSince().get(suspicion.broker());
+      boolean covered = since != null && (!suspicion.rejoined() || since.isBefore(begun));
+      return covered
+          && elections.getOrDefault(suspicion.id(), List.of()).stream()
+              .allMatch(earlier -> earlier.rejoined().contains(suspicion.broker()));
+    });
   }
 
   /**
@@ -176,11 +170,10 @@ public final class SuspectedElections {
    */
   void dropCompared(ElectionSources sources, DivergentTails tails) {
     Set<Integer> own = sources.ownDisks();
-    open.removeIf(
-        suspicion ->
-            !suspicion.rejoined()
-                && own.contains(suspicion.broker())
-                && tails.comparedIntact(suspicion.id(), suspicion.broker()));
+    open.removeIf(suspicion ->
+        !suspicion.rejoined()
+            && own.contains(suspicion.broker())
+            && tails.comparedIntact(suspicion.id(), suspicion.broker()));
   }
 
   /** Returns the event that brings the journals up to date, if they are not. */

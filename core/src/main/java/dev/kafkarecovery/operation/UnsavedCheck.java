@@ -150,15 +150,12 @@ public record UnsavedCheck(
     undecided.removeIf(tail -> ranges.hold(tail) || ledger.isDismissed(tail));
     undecided.removeIf(tail -> !history.observations().holesOfLeaders(tail.id()).isEmpty());
     Map<TopicPartition, PartitionState> led = withLeaders(undecided);
-    tails.removeIf(
-        tail ->
-            led.containsKey(tail.id())
-                && keptUntil(tail, led.get(tail.id()), history) >= tail.to());
+    tails.removeIf(tail ->
+        led.containsKey(tail.id()) && keptUntil(tail, led.get(tail.id()), history) >= tail.to());
     // Another broker's log is at risk only if this one starts, so that is no finding.
     Set<LogTail> ofFollowers = new HashSet<>();
-    removed.forEach(
-        (broker, seen) ->
-            seen.forEach(tail -> (tail.broker() == broker ? tails : ofFollowers).add(tail)));
+    removed.forEach((broker, seen) ->
+        seen.forEach(tail -> (tail.broker() == broker ? tails : ofFollowers).add(tail)));
 
     List<LogTail> unsettled = new ArrayList<>();
     Set<LogTail> settled = new HashSet<>();

@@ -58,9 +58,8 @@ public final class AutomaticElections {
         stale(partition)
             .map(replica -> replica.online() ? "" : String.valueOf(replica.broker()))
             .distinct()
-            .forEach(
-                subject ->
-                    byStale.computeIfAbsent(subject, any -> new ArrayList<>()).add(partition));
+            .forEach(subject ->
+                byStale.computeIfAbsent(subject, any -> new ArrayList<>()).add(partition));
       }
     }
     List<MissingEvidence> gaps = new ArrayList<>();

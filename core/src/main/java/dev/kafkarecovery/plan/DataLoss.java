@@ -158,11 +158,9 @@ public record DataLoss(
         all.lost.isPresent()
             ? all.lost.getAsLong() >= read.lost.getAsLong()
             : partition.replicas().stream()
-                .anyMatch(
-                    replica ->
-                        replica.lastSeen().isPresent()
-                            && ReplicaRanking.hasMore(
-                                replica, partition.log(broker).orElseThrow()));
+                .anyMatch(replica ->
+                    replica.lastSeen().isPresent()
+                        && ReplicaRanking.hasMore(replica, partition.log(broker).orElseThrow()));
     return worse ? all : read;
   }
 

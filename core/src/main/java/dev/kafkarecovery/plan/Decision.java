@@ -117,11 +117,10 @@ public record Decision(
    */
   public boolean lastLeaderRestarted() {
     return !partition
-        .brokers(
-            replica ->
-                replica.online()
-                    && partition.ledLastBy(replica.broker())
-                    && !partition.lastInSync().contains(replica.broker()))
+        .brokers(replica ->
+            replica.online()
+                && partition.ledLastBy(replica.broker())
+                && !partition.lastInSync().contains(replica.broker()))
         .isEmpty();
   }
 
@@ -140,18 +139,16 @@ public record Decision(
 
   /** Those of {@code brokers} whose logs are not plain, so that their return may lose records. */
   public List<Integer> damaged() {
-    return partition.brokers(
-        replica ->
-            brokers.contains(replica.broker())
-                && (replica.damaged() || replica.flaws().stream().anyMatch(LogFlaw::seen)));
+    return partition.brokers(replica ->
+        brokers.contains(replica.broker())
+            && (replica.damaged() || replica.flaws().stream().anyMatch(LogFlaw::seen)));
   }
 
   /** Those of {@code brokers} whose logs Kafka may replace with empty ones. */
   public List<Integer> notLoadable() {
-    return partition.brokers(
-        replica ->
-            OfflineCase.Evidence.of(replica) == OfflineCase.Evidence.NOT_LOADABLE
-                && brokers.contains(replica.broker()));
+    return partition.brokers(replica ->
+        OfflineCase.Evidence.of(replica) == OfflineCase.Evidence.NOT_LOADABLE
+            && brokers.contains(replica.broker()));
   }
 
   /** Whether nothing is known that the return of {@code brokers} would lose of this partition. */
@@ -207,9 +204,8 @@ public record Decision(
   /** The stopped brokers whose disks hold records that the recommended leader lacks. */
   public List<Integer> disksWithMore() {
     ReplicaLog elected = partition.log(leader.orElseThrow()).orElseThrow();
-    return partition.brokers(
-        replica ->
-            replica.onDisk() && hasLocalTail(replica.log().asOptional().orElseThrow(), elected));
+    return partition.brokers(replica ->
+        replica.onDisk() && hasLocalTail(replica.log().asOptional().orElseThrow(), elected));
   }
 
   private static boolean hasLocalTail(ReplicaLog log, ReplicaLog elected) {

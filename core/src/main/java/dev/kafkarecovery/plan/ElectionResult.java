@@ -58,9 +58,8 @@ public record ElectionResult(
           detail.isEmpty()
               && election
                   .basis()
-                  .filter(
-                      basis ->
-                          basis.loss().covers(DataLoss.of(now, election.leader(), declaredLost)))
+                  .filter(basis ->
+                      basis.loss().covers(DataLoss.of(now, election.leader(), declaredLost)))
                   .isPresent();
       case REASSIGNMENT ->
           now.reassignment()
@@ -76,11 +75,10 @@ public record ElectionResult(
   /** The replicas that could be read when the loss was accepted, and cannot now. */
   public List<Replica> newlyUnread() {
     return seen.stream()
-        .flatMap(
-            partition ->
-                DataLoss.of(partition, election.leader(), Set.of()).unreadBrokers().stream()
-                    .filter(broker -> !election.loss().unreadBrokers().contains(broker))
-                    .flatMap(broker -> partition.replica(broker).stream()))
+        .flatMap(partition ->
+            DataLoss.of(partition, election.leader(), Set.of()).unreadBrokers().stream()
+                .filter(broker -> !election.loss().unreadBrokers().contains(broker))
+                .flatMap(broker -> partition.replica(broker).stream()))
         .filter(replica -> !replica.log().isKnown())
         .toList();
   }
@@ -192,13 +190,12 @@ public record ElectionResult(
    */
   public static Optional<ReplicaLog> inherited(PartitionState offline, ReplicaLog log) {
     return log.until(offline.leaderEpoch())
-        .map(
-            then ->
-                offline.replicas().stream()
-                    .flatMap(replica -> replica.log().asOptional().stream())
-                    .filter(seen -> seen.sameEnd(then) && seen.startOffset() == then.startOffset())
-                    .findFirst()
-                    .orElse(then));
+        .map(then ->
+            offline.replicas().stream()
+                .flatMap(replica -> replica.log().asOptional().stream())
+                .filter(seen -> seen.sameEnd(then) && seen.startOffset() == then.startOffset())
+                .findFirst()
+                .orElse(then));
   }
 
   public static PartitionState withLog(

@@ -142,9 +142,8 @@ public final class ExternalElections {
     boolean afterOurs = own.stream().anyMatch(divergence -> divergence.epoch() < election.epoch());
     boolean afterSameLeader =
         elections.values().stream()
-            .anyMatch(
-                elected ->
-                    elected.epoch() < election.epoch() && elected.leader() == election.leader());
+            .anyMatch(elected ->
+                elected.epoch() < election.epoch() && elected.leader() == election.leader());
     return election.lastInSync().isEmpty() && (afterOurs || afterSameLeader);
   }
 
@@ -227,11 +226,10 @@ public final class ExternalElections {
   /** Retention and later elections change the leader's answer, so the first one is kept. */
   private Optional<ExternalElection> answered(int epoch) {
     return known.stream()
-        .filter(
-            election ->
-                election.epoch() == epoch
-                    && election.elected().isPresent()
-                    && election.leaderEnd().isPresent())
+        .filter(election ->
+            election.epoch() == epoch
+                && election.elected().isPresent()
+                && election.leaderEnd().isPresent())
         .findFirst();
   }
 
@@ -387,11 +385,10 @@ public final class ExternalElections {
   private long partedSince(Elected earlier) {
     boolean followed =
         elections.values().stream()
-            .anyMatch(
-                later ->
-                    later.epoch() > earlier.epoch()
-                        && later.rejoined().contains(earlier.leader())
-                        && own.stream().anyMatch(ours -> ours.epoch() > later.epoch()));
+            .anyMatch(later ->
+                later.epoch() > earlier.epoch()
+                    && later.rejoined().contains(earlier.leader())
+                    && own.stream().anyMatch(ours -> ours.epoch() > later.epoch()));
     for (Divergence ours : own) {
       boolean read =
           !partition.down().contains(earlier.leader())
@@ -413,10 +410,9 @@ public final class ExternalElections {
     }
     if (match.isEmpty()
         && own.stream()
-            .anyMatch(
-                divergence ->
-                    explains(divergence.epoch(), divergence.lowest(), divergence.leaderEnd(), tail)
-                        && !isOfEarlier(divergence, tail, explaining))) {
+            .anyMatch(divergence ->
+                explains(divergence.epoch(), divergence.lowest(), divergence.leaderEnd(), tail)
+                    && !isOfEarlier(divergence, tail, explaining))) {
       return;
     }
     Draft draft =
@@ -464,10 +460,8 @@ public final class ExternalElections {
   private Tail withoutLoss(Tail disk, Draft draft) {
     boolean judged =
         known.stream()
-            .anyMatch(
-                externalElection ->
-                    externalElection.epoch() == draft.epoch
-                        && externalElection.tails().contains(disk));
+            .anyMatch(externalElection ->
+                externalElection.epoch() == draft.epoch && externalElection.tails().contains(disk));
     if (draft.elected.isEmpty() || judged) {
       return disk;
     }

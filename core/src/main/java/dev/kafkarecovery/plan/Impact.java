@@ -83,9 +83,8 @@ public record Impact(
     Map<String, Long> groups = new TreeMap<>();
     if (!committed.isEmpty()) {
       Divergence divergence = Divergence.of(partition, leader, loss);
-      committed.forEach(
-          (group, offset) ->
-              divergence.rewindTo(offset).ifPresent(to -> groups.put(group, offset - to)));
+      committed.forEach((group, offset) ->
+          divergence.rewindTo(offset).ifPresent(to -> groups.put(group, offset - to)));
     }
     OptionalLong from =
         truncates ? Truncation.offset(kept, newest) : OptionalLong.of(kept.endOffset());

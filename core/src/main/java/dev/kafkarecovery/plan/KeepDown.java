@@ -163,12 +163,11 @@ public final class KeepDown {
   /** Returns the brokers to keep down for partitions that a snapshot will not contain. */
   public static List<MissingEvidence> gaps(Collection<PartitionState> unlisted) {
     return of(unlisted, Set.of()).entrySet().stream()
-        .map(
-            entry ->
-                new MissingEvidence(
-                    MissingEvidence.Kind.KEEP_DOWN,
-                    entry.getKey().toString(),
-                    "such as " + entry.getValue().get(0)))
+        .map(entry ->
+            new MissingEvidence(
+                MissingEvidence.Kind.KEEP_DOWN,
+                entry.getKey().toString(),
+                "such as " + entry.getValue().get(0)))
         .toList();
   }
 }

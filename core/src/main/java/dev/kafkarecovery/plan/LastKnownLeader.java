@@ -18,10 +18,9 @@ public final class LastKnownLeader {
   /** Returns its broker if it lacks committed records, which the other replicas would truncate. */
   public static Optional<Integer> wiped(PartitionState partition) {
     return outsideElr(partition)
-        .filter(
-            last ->
-                last.log() instanceof Observed.Known<ReplicaLog> log
-                    && UncertainReplicas.lacksCommitted(partition, log.value()))
+        .filter(last ->
+            last.log() instanceof Observed.Known<ReplicaLog> log
+                && UncertainReplicas.lacksCommitted(partition, log.value()))
         .map(Replica::broker);
   }
 

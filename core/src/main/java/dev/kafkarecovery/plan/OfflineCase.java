@@ -199,9 +199,8 @@ public record OfflineCase(
   private static OfflineCase waitForMore(Decision decision, List<Integer> better) {
     boolean seen =
         decision.partition().replicas().stream()
-            .anyMatch(
-                replica ->
-                    replica.lastSeen().isPresent() && decision.better().contains(replica.broker()));
+            .anyMatch(replica ->
+                replica.lastSeen().isPresent() && decision.better().contains(replica.broker()));
     boolean read = better.stream().allMatch(broker -> decision.partition().log(broker).isPresent());
     return new OfflineCase(
         decision.kind(),
@@ -315,13 +314,12 @@ public record OfflineCase(
 
   private static List<Integer> awaitedWith(Evidence evidence, Decision decision) {
     return decision.brokers().stream()
-        .filter(
-            broker ->
-                decision
-                    .partition()
-                    .replica(broker)
-                    .filter(replica -> Evidence.of(replica) == evidence)
-                    .isPresent())
+        .filter(broker ->
+            decision
+                .partition()
+                .replica(broker)
+                .filter(replica -> Evidence.of(replica) == evidence)
+                .isPresent())
         .toList();
   }
 

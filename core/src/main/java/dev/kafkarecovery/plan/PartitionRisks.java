@@ -43,11 +43,10 @@ public final class PartitionRisks {
 
   public List<StartRisk> all() {
     List<StartRisk> all = new ArrayList<>();
-    groups.forEach(
-        (group, ids) ->
-            all.add(
-                new StartRisk(
-                    group.kind(), ids, group.brokers(), details.getOrDefault(group.kind(), ""))));
+    groups.forEach((group, ids) ->
+        all.add(
+            new StartRisk(
+                group.kind(), ids, group.brokers(), details.getOrDefault(group.kind(), ""))));
     return all;
   }
 }

@@ -72,11 +72,10 @@ public record PlannedElection(TopicPartition id, int leader, Optional<Basis> bas
   public boolean acceptsUnknownLoss() {
     return basis
         .map(Basis::loss)
-        .filter(
-            loss ->
-                loss.lost().orElse(0) + loss.abandoned() == 0
-                    || !loss.unseen().isEmpty()
-                    || !loss.gone().isEmpty())
+        .filter(loss ->
+            loss.lost().orElse(0) + loss.abandoned() == 0
+                || !loss.unseen().isEmpty()
+                || !loss.gone().isEmpty())
         .isPresent();
   }
 

@@ -55,15 +55,13 @@ public record PossibleCopy(int broker, List<TopicPartition> partitions, Instant 
       }
     }
     List<PossibleCopy> copies = new ArrayList<>();
-    ids.forEach(
-        (broker, own) ->
-            copies.add(
-                new PossibleCopy(
-                    broker,
-                    own,
-                    Instant.ofEpochMilli(
-                        Collections.min(
-                            Objects.requireNonNull(lastWrites.get(broker)).values())))));
+    ids.forEach((broker, own) ->
+        copies.add(
+            new PossibleCopy(
+                broker,
+                own,
+                Instant.ofEpochMilli(
+                    Collections.min(Objects.requireNonNull(lastWrites.get(broker)).values())))));
     return copies;
   }
 }

@@ -115,9 +115,8 @@ public record RecoveryPlanner(
         partition.assignment().stream().filter(id -> !declaredLost.contains(id)).sorted().toList();
     List<Integer> whole =
         left.stream()
-            .filter(
-                id ->
-                    !UncertainReplicas.lostRecords(partition, partition.replica(id).orElseThrow()))
+            .filter(id ->
+                !UncertainReplicas.lostRecords(partition, partition.replica(id).orElseThrow()))
             .toList();
     return whole.isEmpty() ? left : whole;
   }
@@ -135,14 +134,12 @@ public record RecoveryPlanner(
   private List<Integer> awaited(PartitionState partition) {
     return partition.lastInSync().stream()
         .filter(broker -> !declaredLost.contains(broker))
-        .filter(
-            broker ->
-                partition
-                    .replica(broker)
-                    .filter(
-                        replica ->
-                            replica.online() || UncertainReplicas.lostRecords(partition, replica))
-                    .isEmpty())
+        .filter(broker ->
+            partition
+                .replica(broker)
+                .filter(replica ->
+                    replica.online() || UncertainReplicas.lostRecords(partition, replica))
+                .isEmpty())
         .sorted()
         .toList();
   }
@@ -167,12 +164,11 @@ public record RecoveryPlanner(
         stopped(awaited),
         loss.none() ? List.of() : partly(partition, loss),
         kind == Kind.NO_REPLICA
-            ? partition.brokers(
-                replica ->
-                    comingBack(replica.broker())
-                        && !awaited.contains(replica.broker())
-                        && !declaredLost.contains(replica.broker())
-                        && !keepDown(replica.broker()))
+            ? partition.brokers(replica ->
+                comingBack(replica.broker())
+                    && !awaited.contains(replica.broker())
+                    && !declaredLost.contains(replica.broker())
+                    && !keepDown(replica.broker()))
             : best.isEmpty() || loss.none() ? List.of() : better(partition, best.get(), awaited),
         timeLeft(kind, awaited),
         starts.containsValue(StartAdvice.Need.KEEP_DOWN)
@@ -200,28 +196,26 @@ public record RecoveryPlanner(
 
   private List<Integer> better(PartitionState partition, Replica leader, List<Integer> awaited) {
     ReplicaLog elected = leader.log().asOptional().orElseThrow();
-    return partition.brokers(
-        replica -> {
-          int broker = replica.broker();
-          boolean starting = !replica.online() && comingBack(broker);
-          return (starting || replica.lastSeen().isPresent())
-              && !awaited.contains(broker)
-              && !declaredLost.contains(broker)
-              && !keepDown(broker)
-              && (replica.latestLog().isEmpty()
-                  ? !replica.log().isUnknown(Reason.NO_REPLICA)
-                  : ReplicaRanking.hasMore(replica, elected));
-        });
+    return partition.brokers(replica -> {
+      int broker = replica.broker();
+      boolean starting = !replica.online() && comingBack(broker);
+      return (starting || replica.lastSeen().isPresent())
+          && !awaited.contains(broker)
+          && !declaredLost.contains(broker)
+          && !keepDown(broker)
+          && (replica.latestLog().isEmpty()
+              ? !replica.log().isUnknown(Reason.NO_REPLICA)
+              : ReplicaRanking.hasMore(replica, elected));
+    });
   }
 
   private List<Integer> partly(PartitionState partition, DataLoss loss) {
     List<Integer> inSync = partition.lastInSync();
     return partition.replicas().stream()
         .filter(replica -> replica.lastSeen().isEmpty())
-        .filter(
-            replica ->
-                replica.log().isUnknown(Reason.NOT_LIVE)
-                    || replica.log().isUnknown(Reason.NOT_SUPPLIED))
+        .filter(replica ->
+            replica.log().isUnknown(Reason.NOT_LIVE)
+                || replica.log().isUnknown(Reason.NOT_SUPPLIED))
         .map(Replica::broker)
         .filter(id -> !declaredLost.contains(id) && !inSync.contains(id))
         .filter(id -> !loss.unseen().contains(id))

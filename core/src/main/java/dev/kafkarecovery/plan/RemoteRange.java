@@ -32,12 +32,10 @@ public record RemoteRange(TopicPartition id, long from, long to, boolean lost) {
   public static List<RemoteRange> of(PartitionState partition, int leader) {
     List<RemoteRange> ranges = new ArrayList<>();
     Impact.offloadedAtRisk(partition, leader)
-        .ifPresent(
-            offsets -> {
-              long start = partition.log(leader).orElseThrow().startOffset();
-              ranges.add(
-                  new RemoteRange(partition.id(), start, start + offsets, /* lost= */ false));
-            });
+        .ifPresent(offsets -> {
+          long start = partition.log(leader).orElseThrow().startOffset();
+          ranges.add(new RemoteRange(partition.id(), start, start + offsets, /* lost= */ false));
+        });
     lost(partition, leader).ifPresent(ranges::add);
     return ranges;
   }

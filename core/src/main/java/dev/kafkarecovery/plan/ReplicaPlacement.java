@@ -42,11 +42,8 @@ public final class ReplicaPlacement {
         Broker next =
             Collections.min(
                 free,
-                Comparator.comparingLong(
-                        (Broker broker) ->
-                            taken.stream()
-                                .filter(other -> other.rack().equals(broker.rack()))
-                                .count())
+                Comparator.comparingLong((Broker broker) ->
+                        taken.stream().filter(other -> other.rack().equals(broker.rack())).count())
                     .thenComparing(broker -> load.getOrDefault(broker.id(), 0))
                     .thenComparing(Broker::id));
         leaders.merge(next.id(), taken.isEmpty() ? 1 : 0, Integer::sum);

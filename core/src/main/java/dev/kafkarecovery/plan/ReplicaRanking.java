@@ -73,9 +73,8 @@ public final class ReplicaRanking {
   public static boolean hasMore(Replica replica, ReplicaLog log) {
     return replica
         .latestLog()
-        .filter(
-            own ->
-                !own.empty() && (log.empty() || log.endsBefore(own.lastEpoch(), own.endOffset())))
+        .filter(own ->
+            !own.empty() && (log.empty() || log.endsBefore(own.lastEpoch(), own.endOffset())))
         .isPresent();
   }
 }

@@ -80,13 +80,12 @@ public final class UncertainReplicas {
   private static boolean allLost(
       PartitionState partition, List<Integer> inSync, Set<Integer> declaredLost) {
     return inSync.stream()
-        .allMatch(
-            id ->
-                declaredLost.contains(id)
-                    || partition
-                        .replica(id)
-                        .filter(replica -> lostRecords(partition, replica))
-                        .isPresent());
+        .allMatch(id ->
+            declaredLost.contains(id)
+                || partition
+                    .replica(id)
+                    .filter(replica -> lostRecords(partition, replica))
+                    .isPresent());
   }
 
   /**
@@ -150,12 +149,11 @@ public final class UncertainReplicas {
   static boolean lacksCommitted(PartitionState partition, ReplicaLog log) {
     // A disk without a checkpoint only guesses its high watermark.
     return partition.replicas().stream()
-        .filter(
-            other ->
-                other
-                    .lastSeen()
-                    .map(seen -> !seen.onDisk() || log.empty())
-                    .orElse(other.online() || (other.onDisk() && log.empty())))
+        .filter(other ->
+            other
+                .lastSeen()
+                .map(seen -> !seen.onDisk() || log.empty())
+                .orElse(other.online() || (other.onDisk() && log.empty())))
         .flatMap(other -> other.latestLog().stream())
         .anyMatch(other -> lacksCommitted(log, other));
   }

@@ -74,9 +74,8 @@ public final class UnverifiedLogs {
     Replica own = partition.replica(node).orElseThrow();
     long needed = Math.min(savedFrom, log.get().endOffset());
     return partition.replicas().stream()
-        .anyMatch(
-            other ->
-                other.online()
-                    && ReplicaDifferences.firstLacking(other, own, Expiry.UNKNOWN) >= needed);
+        .anyMatch(other ->
+            other.online()
+                && ReplicaDifferences.firstLacking(other, own, Expiry.UNKNOWN) >= needed);
   }
 }

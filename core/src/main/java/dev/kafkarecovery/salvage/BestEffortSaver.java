@@ -19,11 +19,9 @@ public record BestEffortSaver(RecordSaver saver) implements RecordSaver {
     List<String> notes = new ArrayList<>(saved.notes());
     saved
         .failed()
-        .forEach(
-            (id, why) ->
-                notes.add(
-                    "Records of %s were not saved (--elect-without-salvage): %s"
-                        .formatted(id, why)));
+        .forEach((id, why) ->
+            notes.add(
+                "Records of %s were not saved (--elect-without-salvage): %s".formatted(id, why)));
     return new Saved(Map.of(), notes, saved.wrote());
   }
 }

@@ -111,12 +111,10 @@ public final class CopiedSegments {
     String text =
         HEX_ID
             .matcher(path)
-            .replaceAll(
-                match -> {
-                  UUID id = UUID.fromString(match.group());
-                  return new Uuid(id.getMostSignificantBits(), id.getLeastSignificantBits())
-                      .toString();
-                });
+            .replaceAll(match -> {
+              UUID id = UUID.fromString(match.group());
+              return new Uuid(id.getMostSignificantBits(), id.getLeastSignificantBits()).toString();
+            });
     for (int end = text.length(); end >= ID_LENGTH; end--) {
       RemoteSegment segment = byId.get(text.substring(end - ID_LENGTH, end));
       if (segment != null) {
@@ -157,9 +155,8 @@ public final class CopiedSegments {
           "it is cut off or damaged after offset %d. Copy it again"
               .formatted(file.offsets().to() - 1));
     } else if (logs == 1 && allListed) {
-      fitting.forEach(
-          segment ->
-              bySegment.computeIfAbsent(segment.segmentId(), any -> new ArrayList<>()).add(file));
+      fitting.forEach(segment ->
+          bySegment.computeIfAbsent(segment.segmentId(), any -> new ArrayList<>()).add(file));
     } else if (logs > 0) {
       refused.put(
           file.file(),
@@ -211,11 +208,10 @@ public final class CopiedSegments {
   private boolean intact(SegmentCopy file) {
     try {
       OptionalLong damage = file.firstDamage();
-      damage.ifPresent(
-          offset ->
-              refused.put(
-                  file.file(),
-                  "the batch at offset %d fails its checksum. Copy it again".formatted(offset)));
+      damage.ifPresent(offset ->
+          refused.put(
+              file.file(),
+              "the batch at offset %d fails its checksum. Copy it again".formatted(offset)));
       return damage.isEmpty();
     } catch (IOException | KafkaException e) {
       refused.put(file.file(), "it cannot be read: " + SalvageException.reason(e));

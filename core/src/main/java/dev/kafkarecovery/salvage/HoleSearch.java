@@ -156,10 +156,8 @@ public final class HoleSearch {
     try {
       return Optional.ofNullable(MemoryRecords.readableRecords(chunk.batches()).firstBatch())
           .filter(RecordBatch::isValid)
-          .map(
-              first ->
-                  new EpochRange(
-                      first.partitionLeaderEpoch(), first.baseOffset(), first.nextOffset()));
+          .map(first ->
+              new EpochRange(first.partitionLeaderEpoch(), first.baseOffset(), first.nextOffset()));
     } catch (KafkaException | IllegalArgumentException damaged) {
       return Optional.empty();
     }

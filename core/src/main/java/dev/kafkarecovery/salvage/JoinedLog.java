@@ -85,11 +85,10 @@ public final class JoinedLog implements LogSource {
       LogChunk chunk =
           answer
               .asOptional()
-              .orElseThrow(
-                  () ->
-                      new SalvageException(
-                          "%s cannot be read: %s"
-                              .formatted(range.partition(), RangeSaver.text(answer))));
+              .orElseThrow(() ->
+                  new SalvageException(
+                      "%s cannot be read: %s"
+                          .formatted(range.partition(), RangeSaver.text(answer))));
       long next = chunk.startOffset();
       for (RecordBatch batch : MemoryRecords.readableRecords(chunk.batches()).batches()) {
         if (batch.isControlBatch()) {

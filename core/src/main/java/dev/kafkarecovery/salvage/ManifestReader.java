@@ -49,13 +49,12 @@ final class ManifestReader {
         throw new SalvageException(String.valueOf(e.getMessage()));
       }
     }
-    return reader.header.map(
-        first ->
-            new SalvageContents(
-                directory,
-                first.path("clusterId").asText(),
-                Optional.ofNullable(first.path("created").textValue()),
-                List.copyOf(reader.ranges)));
+    return reader.header.map(first ->
+        new SalvageContents(
+            directory,
+            first.path("clusterId").asText(),
+            Optional.ofNullable(first.path("created").textValue()),
+            List.copyOf(reader.ranges)));
   }
 
   private void take(String text, int number) {

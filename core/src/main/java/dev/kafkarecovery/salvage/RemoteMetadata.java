@@ -67,10 +67,8 @@ public record RemoteMetadata(List<RemoteSegment> segments, List<String> unread) 
                 ? log.startOffset()
                 : Truncation.offset(newest, log).orElse(log.startOffset());
         read(partition, replica.broker(), new Offsets(from, log.endOffset()), logs, records)
-            .ifPresent(
-                why ->
-                    unread.add(
-                        "%s on broker %d: %s".formatted(partition.id(), replica.broker(), why)));
+            .ifPresent(why ->
+                unread.add("%s on broker %d: %s".formatted(partition.id(), replica.broker(), why)));
       }
     }
     return new RemoteMetadata(records.segments(), unread);

@@ -112,12 +112,11 @@ final class RemovedKeys {
 
   private void passMarkersBefore(long offset) {
     Map<Long, Long> passed = removedMarkers.headMap(offset);
-    passed.forEach(
-        (marker, producer) -> {
-          if (open.containsKey(producer)) {
-            neededMarkers.add(marker);
-          }
-        });
+    passed.forEach((marker, producer) -> {
+      if (open.containsKey(producer)) {
+        neededMarkers.add(marker);
+      }
+    });
     passed.clear();
   }
 

@@ -43,11 +43,10 @@ public record SalvageContents(
    */
   public static SalvageContents read(Path directory) {
     return ManifestReader.read(directory)
-        .orElseThrow(
-            () ->
-                new SalvageException(
-                    "%s contains no salvaged records: name the directory of a save, or the --salvage-dir of an election"
-                        .formatted(directory)));
+        .orElseThrow(() ->
+            new SalvageException(
+                "%s contains no salvaged records: name the directory of a save, or the --salvage-dir of an election"
+                    .formatted(directory)));
   }
 
   /**
@@ -72,11 +71,10 @@ public record SalvageContents(
   /** The run folders in this directory that hold records of another cluster. */
   public List<Path> unexpectedFolders() {
     return runFolders(directory).stream()
-        .filter(
-            folder ->
-                ManifestReader.read(folder)
-                    .filter(run -> !clusterId.isEmpty() && !run.clusterId.equals(clusterId))
-                    .isPresent())
+        .filter(folder ->
+            ManifestReader.read(folder)
+                .filter(run -> !clusterId.isEmpty() && !run.clusterId.equals(clusterId))
+                .isPresent())
         .toList();
   }
 
@@ -94,9 +92,8 @@ public record SalvageContents(
           part.directory.startsWith(directory)
               ? directory.relativize(part.directory)
               : part.directory.toAbsolutePath();
-      part.ranges.forEach(
-          saved ->
-              ranges.add(saved.in(Optional.of(folder.toString()).filter(name -> !name.isEmpty()))));
+      part.ranges.forEach(saved ->
+          ranges.add(saved.in(Optional.of(folder.toString()).filter(name -> !name.isEmpty()))));
     }
     clusters.remove("");
     if (clusters.size() > 1) {

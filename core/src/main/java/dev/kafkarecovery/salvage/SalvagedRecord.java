@@ -71,11 +71,10 @@ public record SalvagedRecord(
      */
     public static Position parse(String text) {
       return tryParse(text)
-          .orElseThrow(
-              () ->
-                  new SalvageException(
-                      "a position is partition@epoch:offset, such as payments-3@7:88431, not '%s'"
-                          .formatted(text)));
+          .orElseThrow(() ->
+              new SalvageException(
+                  "a position is partition@epoch:offset, such as payments-3@7:88431, not '%s'"
+                      .formatted(text)));
     }
 
     public static Optional<Position> tryParse(String text) {

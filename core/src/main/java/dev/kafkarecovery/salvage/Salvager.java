@@ -398,19 +398,18 @@ public final class Salvager implements RecordSaver, AutoCloseable {
     ExecutorService threads = Executors.newFixedThreadPool(THREADS);
     for (TruncatedRange range : ranges) {
       unsaved.put(range, RangeSaver.STOPPED);
-      threads.execute(
-          () -> {
-            try {
-              save(range, saver, notes);
-              saved.add(range);
-              unsaved.remove(range);
-              unfinished.remove(range.directory(directory));
-            } catch (IOException | InterruptedException | RuntimeException e) {
-              DebugLog.failure("saving a range", e);
-              unsaved.put(range, SalvageException.reason(e));
-              unfinished.put(range.directory(directory), !needsNewDirectory(e));
-            }
-          });
+      threads.execute(() -> {
+        try {
+          save(range, saver, notes);
+          saved.add(range);
+          unsaved.remove(range);
+          unfinished.remove(range.directory(directory));
+        } catch (IOException | InterruptedException | RuntimeException e) {
+          DebugLog.failure("saving a range", e);
+          unsaved.put(range, SalvageException.reason(e));
+          unfinished.put(range.directory(directory), !needsNewDirectory(e));
+        }
+      });
     }
     threads.shutdown();
     try {

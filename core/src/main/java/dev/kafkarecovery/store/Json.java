@@ -215,11 +215,10 @@ public final class Json {
     return new RawValue(
         IntStream.range(0, (values.length + SLICE - 1) / SLICE)
             .parallel()
-            .mapToObj(
-                i ->
-                    line(
-                        Arrays.copyOfRange(
-                            values, i * SLICE, Math.min(values.length, (i + 1) * SLICE))))
+            .mapToObj(i ->
+                line(
+                    Arrays.copyOfRange(
+                        values, i * SLICE, Math.min(values.length, (i + 1) * SLICE))))
             .map(array -> array.substring(1, array.length() - 1))
             .collect(Collectors.joining(",", "[", "]")));
   }

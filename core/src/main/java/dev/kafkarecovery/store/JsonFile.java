@@ -41,11 +41,10 @@ final class JsonFile {
     this.kind = kind;
     // An entry takes at least two bytes.
     if (content.size() > 2L * FileKind.MAX_ENTRIES) {
-      parse(
-          parser -> {
-            EntryLimit.check(parser, file, kind);
-            return true;
-          });
+      parse(parser -> {
+        EntryLimit.check(parser, file, kind);
+        return true;
+      });
     }
   }
 
@@ -56,19 +55,18 @@ final class JsonFile {
    * @throws FileException if this release cannot read that version
    */
   OptionalInt version(int newest, String... fields) {
-    return parse(
-        parser -> {
-          while (parser.nextToken() == JsonToken.FIELD_NAME) {
-            boolean wanted = List.of(fields).contains(parser.currentName());
-            if (parser.nextToken() != JsonToken.VALUE_NULL && wanted) {
-              String version = parser.getText().strip();
-              kind.checkVersion(content.file(), version, newest);
-              return OptionalInt.of(Integer.parseInt(version));
-            }
-            parser.skipChildren();
-          }
-          return OptionalInt.empty();
-        });
+    return parse(parser -> {
+      while (parser.nextToken() == JsonToken.FIELD_NAME) {
+        boolean wanted = List.of(fields).contains(parser.currentName());
+        if (parser.nextToken() != JsonToken.VALUE_NULL && wanted) {
+          String version = parser.getText().strip();
+          kind.checkVersion(content.file(), version, newest);
+          return OptionalInt.of(Integer.parseInt(version));
+        }
+        parser.skipChildren();
+      }
+      return OptionalInt.empty();
+    });
   }
 
   /**

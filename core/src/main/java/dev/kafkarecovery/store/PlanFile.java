@@ -117,16 +117,15 @@ public final class PlanFile {
         plan.created(),
         Optional.of(plan.declaredLost()).filter(lost -> !lost.isEmpty()),
         plan.elections().stream()
-            .map(
-                election ->
-                    new Entry(
-                        election.id().topic(),
-                        election.id().partition(),
-                        election.leader(),
-                        Optional.ofNullable(plan.recommended().get(election.id())),
-                        election.basis().map(any -> election.leader()),
-                        election.basis(),
-                        Optional.of(election.note()).filter(note -> !note.isEmpty())))
+            .map(election ->
+                new Entry(
+                    election.id().topic(),
+                    election.id().partition(),
+                    election.leader(),
+                    Optional.ofNullable(plan.recommended().get(election.id())),
+                    election.basis().map(any -> election.leader()),
+                    election.basis(),
+                    Optional.of(election.note()).filter(note -> !note.isEmpty())))
             .toList(),
         Optional.of(plan.seen()).filter(seen -> !seen.isEmpty()));
   }

@@ -87,11 +87,10 @@ public final class SettingsWriter {
 
   private static String escaped(String text, String special) {
     return text.chars()
-        .mapToObj(
-            c ->
-                c < ' ' || c > '~'
-                    ? "\\u%04x".formatted(c)
-                    : (c == '\\' || special.indexOf(c) >= 0 ? "\\" : "") + (char) c)
+        .mapToObj(c ->
+            c < ' ' || c > '~'
+                ? "\\u%04x".formatted(c)
+                : (c == '\\' || special.indexOf(c) >= 0 ? "\\" : "") + (char) c)
         .collect(Collectors.joining());
   }
 }

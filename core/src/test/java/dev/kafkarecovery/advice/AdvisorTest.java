@@ -503,10 +503,9 @@ final class AdvisorTest {
 
   private List<Integer> toStop(BrokerRecovery.State state, StartVerdict verdict) {
     collector.takeNodes(Map.of(3, Advised.node(3, state, verdict)));
-    collector.readJournals(
-        failure -> {
-          throw failure;
-        });
+    collector.readJournals(failure -> {
+      throw failure;
+    });
     return Advisor.advise(collector.evidence(), NO_CHOICES).toStop();
   }
 

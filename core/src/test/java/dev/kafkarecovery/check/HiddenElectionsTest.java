@@ -46,18 +46,17 @@ final class HiddenElectionsTest {
   private void findElection(Optional<Source> recordedIn, int epoch) {
     String topicId = rig.cluster.state(OTHER).topicId();
     Optional<Elected> record =
-        recordedIn.map(
-            source ->
-                new Elected(
-                    OTHER,
-                    topicId,
-                    epoch,
-                    1,
-                    List.of(2),
-                    List.of(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    source));
+        recordedIn.map(source ->
+            new Elected(
+                OTHER,
+                topicId,
+                epoch,
+                1,
+                List.of(2),
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                source));
     ExternalElection.Tail tail =
         new ExternalElection.Tail(
             2,

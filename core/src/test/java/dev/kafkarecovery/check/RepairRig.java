@@ -149,10 +149,9 @@ public final class RepairRig {
 
   public static List<String> lines(List<RepairResult> results) {
     return results.stream()
-        .map(
-            one ->
-                String.join(" ", one.status().name(), one.subject(), one.change(), one.detail())
-                    .strip())
+        .map(one ->
+            String.join(" ", one.status().name(), one.subject(), one.change(), one.detail())
+                .strip())
         .toList();
   }
 

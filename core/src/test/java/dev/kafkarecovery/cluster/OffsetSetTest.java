@@ -21,10 +21,9 @@ final class OffsetSetTest {
 
   private static List<Position> positions(List<EpochRange> ranges) {
     return ranges.stream()
-        .flatMap(
-            range ->
-                LongStream.range(range.from(), range.to())
-                    .mapToObj(offset -> new Position(range.epoch(), offset)))
+        .flatMap(range ->
+            LongStream.range(range.from(), range.to())
+                .mapToObj(offset -> new Position(range.epoch(), offset)))
         .toList();
   }
 

@@ -22,14 +22,13 @@ final class ActivityTest {
   /** Receives bytes for two seconds, apart from any other activity. */
   private void read(long bytes, Runnable beforeItEnds) {
     new Activity(ticker)
-        .run(
-            () -> {
-              try (Activity reading = Activity.begin(title)) {
-                reading.part().received(bytes);
-                ticker.advance(Duration.ofSeconds(2));
-                beforeItEnds.run();
-              }
-            });
+        .run(() -> {
+          try (Activity reading = Activity.begin(title)) {
+            reading.part().received(bytes);
+            ticker.advance(Duration.ofSeconds(2));
+            beforeItEnds.run();
+          }
+        });
   }
 
   @Test

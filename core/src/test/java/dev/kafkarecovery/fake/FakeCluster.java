@@ -171,19 +171,15 @@ public final class FakeCluster implements Cluster {
 
   /** Every replica of this broker is fenced. */
   public synchronized void fence(int broker) {
-    partitions.replaceAll(
-        (id, state) ->
-            state.withReplicas(
-                state.replicas().stream()
-                    .map(
-                        one ->
-                            one.broker() == broker
-                                ? new Replica(
-                                    broker,
-                                    Replica.State.FENCED,
-                                    Observed.unknown(Reason.NOT_LIVE, ""))
-                                : one)
-                    .toList()));
+    partitions.replaceAll((id, state) ->
+        state.withReplicas(
+            state.replicas().stream()
+                .map(one ->
+                    one.broker() == broker
+                        ? new Replica(
+                            broker, Replica.State.FENCED, Observed.unknown(Reason.NOT_LIVE, ""))
+                        : one)
+                .toList()));
   }
 
   /** Runs before each call of this kind, as what happens in between. */
@@ -238,9 +234,8 @@ public final class FakeCluster implements Cluster {
     synchronized (this) {
       List<PartitionState> seen =
           partitions.values().stream()
-              .filter(
-                  state ->
-                      targets.listed().map(ids -> ids.contains(state.id())).orElse(state.offline()))
+              .filter(state ->
+                  targets.listed().map(ids -> ids.contains(state.id())).orElse(state.offline()))
               .map(this::seen)
               .map(
                   targets.disks() == Targets.Disks.VERIFIED
@@ -250,11 +245,10 @@ public final class FakeCluster implements Cluster {
       List<MissingEvidence> gaps =
           new ArrayList<>(
               targets.disks() == Targets.Disks.READ_AGAIN ? missingWhenReadAgain : List.of());
-      frozen.forEach(
-          broker ->
-              gaps.add(
-                  new MissingEvidence(
-                      MissingEvidence.Kind.BROKER_LOGS, "" + broker, noAnswer(timeLimit))));
+      frozen.forEach(broker ->
+          gaps.add(
+              new MissingEvidence(
+                  MissingEvidence.Kind.BROKER_LOGS, "" + broker, noAnswer(timeLimit))));
       if (lostVoter >= 0) {
         gaps.add(NO_QUORUM);
       }
@@ -296,11 +290,10 @@ public final class FakeCluster implements Cluster {
   private PartitionState seen(PartitionState state) {
     return state.withReplicas(
         state.replicas().stream()
-            .map(
-                one ->
-                    frozen.contains(one.broker()) && one.online()
-                        ? one.withLog(Observed.unknown(Reason.NOT_RESPONDING, "no answer"))
-                        : one)
+            .map(one ->
+                frozen.contains(one.broker()) && one.online()
+                    ? one.withLog(Observed.unknown(Reason.NOT_RESPONDING, "no answer"))
+                    : one)
             .toList());
   }
 
@@ -395,15 +388,14 @@ public final class FakeCluster implements Cluster {
     happen(Call.SERVED);
     synchronized (this) {
       Set<TopicPartition> served = new TreeSet<>();
-      leaders.forEach(
-          (id, leader) -> {
-            PartitionState state = partitions.get(id);
-            if (state != null
-                && state.leader().equals(OptionalInt.of(leader))
-                && !frozen.contains(leader)) {
-              served.add(id);
-            }
-          });
+      leaders.forEach((id, leader) -> {
+        PartitionState state = partitions.get(id);
+        if (state != null
+            && state.leader().equals(OptionalInt.of(leader))
+            && !frozen.contains(leader)) {
+          served.add(id);
+        }
+      });
       return served;
     }
   }

@@ -176,11 +176,10 @@ public final class FakeRepairs implements ClusterRepairs {
     step.run();
     if (copies) {
       cluster.whole().partitions().stream()
-          .filter(
-              state ->
-                  !state.offline()
-                      && inFlight(state).inFlight()
-                      && !lagging.contains(state.id().topic()))
+          .filter(state ->
+              !state.offline()
+                  && inFlight(state).inFlight()
+                  && !lagging.contains(state.id().topic()))
           .forEach(
               state -> cluster.change(state.id(), now -> without(now, inFlight(now).removing())));
     }
@@ -218,17 +217,16 @@ public final class FakeRepairs implements ClusterRepairs {
     }
     List<Broker> brokers =
         all.brokers().stream()
-            .map(
-                one ->
-                    new Broker(
-                        one.id(),
-                        hosts.getOrDefault(one.id(), one.host()),
-                        one.port(),
-                        racks.getOrDefault(one.id(), ""),
-                        one.state(),
-                        Optional.empty(),
-                        one.unreachable(),
-                        Optional.empty()))
+            .map(one ->
+                new Broker(
+                    one.id(),
+                    hosts.getOrDefault(one.id(), one.host()),
+                    one.port(),
+                    racks.getOrDefault(one.id(), ""),
+                    one.state(),
+                    Optional.empty(),
+                    one.unreachable(),
+                    Optional.empty()))
             .toList();
     return new ClusterHealth(
         Snapshots.of(
@@ -291,20 +289,18 @@ public final class FakeRepairs implements ClusterRepairs {
     step.run();
     return new ConsumerGroups(
         commits.entrySet().stream()
-            .filter(
-                one ->
-                    health
-                        .coordinator(ClusterHealth.OFFSETS, one.getKey())
-                        .filter(PartitionHealth::offline)
-                        .isEmpty())
-            .map(
-                one ->
-                    new ConsumerGroups.Group(
-                        one.getKey(),
-                        active.contains(one.getKey()),
-                        shares.contains(one.getKey()),
-                        new TreeMap<>(one.getValue()),
-                        unset.getOrDefault(one.getKey(), Set.of())))
+            .filter(one ->
+                health
+                    .coordinator(ClusterHealth.OFFSETS, one.getKey())
+                    .filter(PartitionHealth::offline)
+                    .isEmpty())
+            .map(one ->
+                new ConsumerGroups.Group(
+                    one.getKey(),
+                    active.contains(one.getKey()),
+                    shares.contains(one.getKey()),
+                    new TreeMap<>(one.getValue()),
+                    unset.getOrDefault(one.getKey(), Set.of())))
             .toList(),
         unchecked,
         health.topic(ClusterHealth.OFFSETS).stream()
@@ -321,29 +317,26 @@ public final class FakeRepairs implements ClusterRepairs {
   public Map<TopicPartition, LeaderLog> logs(
       ClusterHealth health, Map<TopicPartition, Set<Integer>> epochs, Duration timeLimit) {
     Map<TopicPartition, LeaderLog> logs = new HashMap<>();
-    epochs.forEach(
-        (id, wanted) ->
-            cluster
-                .state(id)
-                .log(cluster.state(id).leader().orElse(-1))
-                .ifPresent(
-                    log ->
-                        logs.put(
-                            id,
-                            new LeaderLog(
-                                log.startOffset(),
-                                log.endOffset(),
-                                wanted.stream()
-                                    .collect(
-                                        Collectors.toMap(
-                                            epoch -> epoch,
-                                            epoch ->
-                                                log.epochs().stream()
-                                                    .filter(end -> end.epoch() <= epoch)
-                                                    .findFirst()
-                                                    .orElse(
-                                                        new EpochEnd(epoch, log.startOffset())))),
-                                log.epochsLost().isPresent()))));
+    epochs.forEach((id, wanted) ->
+        cluster
+            .state(id)
+            .log(cluster.state(id).leader().orElse(-1))
+            .ifPresent(log ->
+                logs.put(
+                    id,
+                    new LeaderLog(
+                        log.startOffset(),
+                        log.endOffset(),
+                        wanted.stream()
+                            .collect(
+                                Collectors.toMap(
+                                    epoch -> epoch,
+                                    epoch ->
+                                        log.epochs().stream()
+                                            .filter(end -> end.epoch() <= epoch)
+                                            .findFirst()
+                                            .orElse(new EpochEnd(epoch, log.startOffset())))),
+                        log.epochsLost().isPresent()))));
     return logs;
   }
 
@@ -352,24 +345,21 @@ public final class FakeRepairs implements ClusterRepairs {
     cluster.change(
         id,
         state ->
-            state.mapReplicas(
-                one ->
-                    one.broker() != state.leader().orElseThrow()
-                        ? one
-                        : one.withLog(
-                            one.log()
-                                .map(
-                                    log ->
-                                        new ReplicaLog(
-                                            log.startOffset(),
-                                            end,
-                                            Stream.concat(
-                                                    Stream.of(
-                                                        new EpochEnd(state.leaderEpoch(), end)),
-                                                    log.epochs().stream())
-                                                .toList(),
-                                            end,
-                                            log.lastTimestampMs())))));
+            state.mapReplicas(one ->
+                one.broker() != state.leader().orElseThrow()
+                    ? one
+                    : one.withLog(
+                        one.log()
+                            .map(log ->
+                                new ReplicaLog(
+                                    log.startOffset(),
+                                    end,
+                                    Stream.concat(
+                                            Stream.of(new EpochEnd(state.leaderEpoch(), end)),
+                                            log.epochs().stream())
+                                        .toList(),
+                                    end,
+                                    log.lastTimestampMs())))));
   }
 
   @Override
@@ -397,38 +387,34 @@ public final class FakeRepairs implements ClusterRepairs {
     Map<Integer, DiskUsage> disks = new HashMap<>();
     health.cluster().brokers().stream()
         .filter(Broker::live)
-        .forEach(
-            broker -> {
-              Map<TopicPartition, Long> sizes = new HashMap<>();
-              partitions.forEach(
-                  id ->
-                      cluster
-                          .state(id)
-                          .log(broker.id())
-                          .ifPresent(log -> sizes.put(id, log.endOffset() * 1024)));
-              Map<LogDirectory, Integer> dirs =
-                  directories.getOrDefault(
-                      broker.id(),
-                      Map.of(
-                          new LogDirectory(
-                              "/logs",
-                              /* offline= */ false,
-                              /* cordoned= */ false,
-                              OptionalLong.empty(),
-                              OptionalLong.of(freeBytes.getOrDefault(broker.id(), 1L << 40))),
-                          0));
-              Map<TopicPartition, String> places = new HashMap<>();
-              dirs.forEach(
-                  (dir, logs) ->
-                      IntStream.range(0, logs)
-                          .forEach(n -> places.put(new TopicPartition(dir.path(), n), dir.path())));
-              partitions.stream()
-                  .filter(
-                      id -> dirs.size() == 1 && cluster.state(id).replica(broker.id()).isPresent())
-                  .forEach(id -> places.put(id, "/logs"));
-              disks.put(
-                  broker.id(), new DiskUsage(List.copyOf(dirs.keySet()), sizes, places, Map.of()));
-            });
+        .forEach(broker -> {
+          Map<TopicPartition, Long> sizes = new HashMap<>();
+          partitions.forEach(id ->
+              cluster
+                  .state(id)
+                  .log(broker.id())
+                  .ifPresent(log -> sizes.put(id, log.endOffset() * 1024)));
+          Map<LogDirectory, Integer> dirs =
+              directories.getOrDefault(
+                  broker.id(),
+                  Map.of(
+                      new LogDirectory(
+                          "/logs",
+                          /* offline= */ false,
+                          /* cordoned= */ false,
+                          OptionalLong.empty(),
+                          OptionalLong.of(freeBytes.getOrDefault(broker.id(), 1L << 40))),
+                      0));
+          Map<TopicPartition, String> places = new HashMap<>();
+          dirs.forEach((dir, logs) ->
+              IntStream.range(0, logs)
+                  .forEach(n -> places.put(new TopicPartition(dir.path(), n), dir.path())));
+          partitions.stream()
+              .filter(id -> dirs.size() == 1 && cluster.state(id).replica(broker.id()).isPresent())
+              .forEach(id -> places.put(id, "/logs"));
+          disks.put(
+              broker.id(), new DiskUsage(List.copyOf(dirs.keySet()), sizes, places, Map.of()));
+        });
     return disks;
   }
 
@@ -441,20 +427,19 @@ public final class FakeRepairs implements ClusterRepairs {
   public Map<Integer, Map<TopicPartition, Observed<Long>>> logEnds(
       ClusterHealth health, Map<Integer, List<TopicPartition>> replicas, Duration timeLimit) {
     Map<Integer, Map<TopicPartition, Observed<Long>>> ends = new HashMap<>();
-    replicas.forEach(
-        (broker, ids) ->
-            ends.put(
-                broker,
-                ids.stream()
-                    .collect(
-                        Collectors.toMap(
-                            id -> id,
-                            id ->
-                                cluster
-                                    .state(id)
-                                    .replica(broker)
-                                    .map(one -> one.log().map(ReplicaLog::endOffset))
-                                    .orElse(Observed.unknown(Observed.Reason.RECOVERING, ""))))));
+    replicas.forEach((broker, ids) ->
+        ends.put(
+            broker,
+            ids.stream()
+                .collect(
+                    Collectors.toMap(
+                        id -> id,
+                        id ->
+                            cluster
+                                .state(id)
+                                .replica(broker)
+                                .map(one -> one.log().map(ReplicaLog::endOffset))
+                                .orElse(Observed.unknown(Observed.Reason.RECOVERING, ""))))));
     return ends;
   }
 
@@ -482,24 +467,18 @@ public final class FakeRepairs implements ClusterRepairs {
       long mostBytes,
       Duration timeLimit) {
     return offsets.entrySet().stream()
-        .flatMap(
-            one ->
-                one.getValue().stream()
-                    .map(
-                        offset ->
-                            Optional.ofNullable(
-                                    corrupt.get(
-                                        replica < 0
-                                            ? health.partition(one.getKey()).orElseThrow().leader()
-                                            : replica))
-                                .filter(
-                                    bad -> bad.id().equals(one.getKey()) && bad.offset() == offset)
-                                .orElse(
-                                    new BatchCheck(
-                                        one.getKey(),
-                                        offset,
-                                        /* corrupt= */ false,
-                                        OptionalLong.empty()))))
+        .flatMap(one ->
+            one.getValue().stream()
+                .map(offset ->
+                    Optional.ofNullable(
+                            corrupt.get(
+                                replica < 0
+                                    ? health.partition(one.getKey()).orElseThrow().leader()
+                                    : replica))
+                        .filter(bad -> bad.id().equals(one.getKey()) && bad.offset() == offset)
+                        .orElse(
+                            new BatchCheck(
+                                one.getKey(), offset, /* corrupt= */ false, OptionalLong.empty()))))
         .toList();
   }
 
@@ -532,15 +511,14 @@ public final class FakeRepairs implements ClusterRepairs {
   public Map<SettingKey, Answer> configure(
       Map<SettingKey, Optional<String>> values, Duration timeLimit) {
     Map<SettingKey, Answer> answers = new HashMap<>();
-    values.forEach(
-        (key, value) ->
-            answers.put(
-                key,
-                change(
-                    key + "=" + value.orElse(""),
-                    () ->
-                        value.ifPresentOrElse(
-                            text -> settings.put(key, text), () -> settings.remove(key)))));
+    values.forEach((key, value) ->
+        answers.put(
+            key,
+            change(
+                key + "=" + value.orElse(""),
+                () ->
+                    value.ifPresentOrElse(
+                        text -> settings.put(key, text), () -> settings.remove(key)))));
     return answers;
   }
 

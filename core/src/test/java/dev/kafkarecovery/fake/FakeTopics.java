@@ -91,19 +91,18 @@ public final class FakeTopics implements TopicClient {
   @Override
   public synchronized Map<String, TopicInfo> describe(Set<String> topics) {
     Map<String, TopicInfo> found = new HashMap<>();
-    topicIds.forEach(
-        (name, id) ->
-            found.put(
-                name,
-                new TopicInfo(
-                    id,
-                    logs.keySet().stream()
-                        .filter(one -> one.topic().equals(name))
-                        .map(one -> new PartitionInfo(OptionalInt.of(1), replicas, inSync))
-                        .toList(),
-                    Map.copyOf(config),
-                    denied,
-                    capsMinIsr)));
+    topicIds.forEach((name, id) ->
+        found.put(
+            name,
+            new TopicInfo(
+                id,
+                logs.keySet().stream()
+                    .filter(one -> one.topic().equals(name))
+                    .map(one -> new PartitionInfo(OptionalInt.of(1), replicas, inSync))
+                    .toList(),
+                Map.copyOf(config),
+                denied,
+                capsMinIsr)));
     return found;
   }
 
@@ -156,11 +155,9 @@ public final class FakeTopics implements TopicClient {
     Map<Long, ProducerState> states = new HashMap<>();
     batches(id).stream()
         .filter(batch -> remembersProducers)
-        .forEach(
-            batch ->
-                states.put(
-                    batch.producerId(),
-                    new ProducerState(batch.lastSequence(), OptionalLong.empty())));
+        .forEach(batch ->
+            states.put(
+                batch.producerId(), new ProducerState(batch.lastSequence(), OptionalLong.empty())));
     hanging.forEach(
         (producer, first) -> states.put(producer, new ProducerState(0, OptionalLong.of(first))));
     return states;
@@ -192,17 +189,14 @@ public final class FakeTopics implements TopicClient {
     ProducerState state = producers(id).get(batch.producerId());
     if (state != null && state.lastSequence() + 1 != batch.baseSequence()) {
       return batches(id).stream()
-          .filter(
-              old ->
-                  old.producerId() == batch.producerId()
-                      && old.baseSequence() == batch.baseSequence()
-                      && old.lastSequence() == batch.lastSequence())
+          .filter(old ->
+              old.producerId() == batch.producerId()
+                  && old.baseSequence() == batch.baseSequence()
+                  && old.lastSequence() == batch.lastSequence())
           .map(old -> new Appended(old.baseOffset(), leaderEpoch, Duration.ZERO))
           .findFirst()
-          .orElseThrow(
-              () ->
-                  new Failure(
-                      Answer.Status.REFUSED, "OUT_OF_ORDER_SEQUENCE_NUMBER", "out of order"));
+          .orElseThrow(() ->
+              new Failure(Answer.Status.REFUSED, "OUT_OF_ORDER_SEQUENCE_NUMBER", "out of order"));
     }
     batch.setLastOffset(end(id) + batch.lastOffset());
     batch.setPartitionLeaderEpoch(leaderEpoch);

@@ -81,18 +81,16 @@ public final class Partitions {
   /** The same where the disk shows that the broker was merely killed. */
   public Partitions killed(int broker, String epochs) {
     return onDisk(broker, epochs)
-        .with(
-            replica ->
-                replica.withStorage(
-                    replica
-                        .storage()
-                        .map(
-                            place ->
-                                place.onDisk(
-                                    OptionalLong.empty(),
-                                    new Replica.Dated(0, 0),
-                                    /* clean= */ false,
-                                    OptionalLong.of(SOME_TIME_MS)))));
+        .with(replica ->
+            replica.withStorage(
+                replica
+                    .storage()
+                    .map(place ->
+                        place.onDisk(
+                            OptionalLong.empty(),
+                            new Replica.Dated(0, 0),
+                            /* clean= */ false,
+                            OptionalLong.of(SOME_TIME_MS)))));
   }
 
   /** The same where the log is a stray one, which Kafka would not load. */
@@ -151,10 +149,9 @@ public final class Partitions {
         new Replica(broker, state, log)
             .withStorage(
                 log.asOptional()
-                    .map(
-                        known ->
-                            new Replica.Storage(
-                                LOG_DIR.path(), 100 * (known.endOffset() - known.startOffset())))));
+                    .map(known ->
+                        new Replica.Storage(
+                            LOG_DIR.path(), 100 * (known.endOffset() - known.startOffset())))));
     return this;
   }
 
@@ -295,19 +292,17 @@ public final class Partitions {
 
   /** Sets the time of the last record of the replica that was added last. */
   public Partitions writtenAt(long timestampMs) {
-    return with(
-        replica ->
-            replica.withLog(
-                replica
-                    .log()
-                    .map(
-                        log ->
-                            new ReplicaLog(
-                                log.startOffset(),
-                                log.endOffset(),
-                                log.epochs(),
-                                log.highWatermark(),
-                                OptionalLong.of(timestampMs)))));
+    return with(replica ->
+        replica.withLog(
+            replica
+                .log()
+                .map(log ->
+                    new ReplicaLog(
+                        log.startOffset(),
+                        log.endOffset(),
+                        log.epochs(),
+                        log.highWatermark(),
+                        OptionalLong.of(timestampMs)))));
   }
 
   /** Changes the replica that was added last. */

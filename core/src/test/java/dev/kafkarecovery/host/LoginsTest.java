@@ -86,13 +86,11 @@ final class LoginsTest {
     CountDownLatch begun = new CountDownLatch(HOSTS);
     CompletableFuture<Boolean> answer = new CompletableFuture<>();
     for (int host = 0; host < HOSTS; host++) {
-      threads.execute(
-          () ->
-              logins.run(
-                  () -> {
-                    begun.countDown();
-                    return answer.join();
-                  }));
+      threads.execute(() ->
+          logins.run(() -> {
+            begun.countDown();
+            return answer.join();
+          }));
     }
     boolean allBegan = begun.await(30, TimeUnit.SECONDS);
     answer.complete(true);

@@ -104,11 +104,10 @@ abstract class IncidentContract {
       Map<Integer, Long> ends = new TreeMap<>();
       Map<Integer, Integer> epochs = new TreeMap<>();
       logs(partition)
-          .forEach(
-              (broker, log) -> {
-                ends.put(broker, log.endOffset());
-                epochs.put(broker, log.lastEpoch());
-              });
+          .forEach((broker, log) -> {
+            ends.put(broker, log.endOffset());
+            epochs.put(broker, log.lastEpoch());
+          });
       assertThat(ends).as("%s", partition).isEqualTo(expected.get(partition.id()).logEndOffsets());
       assertThat(epochs)
           .as("%s", partition)
@@ -168,17 +167,16 @@ abstract class IncidentContract {
       }
       ReplicaLog elected = partition.log(leader).orElseThrow();
       logs(partition)
-          .forEach(
-              (broker, log) -> {
-                long forecast = Truncation.offset(elected, log).orElse(-1);
-                if (!truncated(
-                    before.get(partition.id()).get(broker),
-                    after.get(partition.id()).get(broker),
-                    log,
-                    forecast)) {
-                  wrong.add("%s on %d, not from %d".formatted(partition, broker, forecast));
-                }
-              });
+          .forEach((broker, log) -> {
+            long forecast = Truncation.offset(elected, log).orElse(-1);
+            if (!truncated(
+                before.get(partition.id()).get(broker),
+                after.get(partition.id()).get(broker),
+                log,
+                forecast)) {
+              wrong.add("%s on %d, not from %d".formatted(partition, broker, forecast));
+            }
+          });
       Set<String> gone = new HashSet<>();
       logs(partition)
           .forEach(

@@ -111,13 +111,12 @@ final class KafkaReleasesIT {
           .get()
           .get("orders")
           .partitions()
-          .forEach(
-              now -> {
-                assertThat(now.leader().id()).isEqualTo(2);
-                assertThat(now.replicas())
-                    .extracting(Node::id)
-                    .isEqualTo(REPLICAS.get(now.partition()));
-              });
+          .forEach(now -> {
+            assertThat(now.leader().id()).isEqualTo(2);
+            assertThat(now.replicas())
+                .extracting(Node::id)
+                .isEqualTo(REPLICAS.get(now.partition()));
+          });
     }
   }
 }

@@ -41,9 +41,8 @@ final class LabCluster {
     List<PlannedElection> elections =
         seen.partitions().stream()
             .filter(partition -> leaders.containsKey(partition.id()))
-            .map(
-                partition ->
-                    PlannedElection.of(partition, leaders.get(partition.id()), Set.of(), ""))
+            .map(partition ->
+                PlannedElection.of(partition, leaders.get(partition.id()), Set.of(), ""))
             .toList();
     return new PlanExecutor(
             cluster,

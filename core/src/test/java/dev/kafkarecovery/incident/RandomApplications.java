@@ -226,14 +226,11 @@ final class RandomApplications {
   private static boolean shareStateIsLed(Admin admin) {
     return new Topics(admin)
         .describe()
-        .filter(
-            all ->
-                all.entrySet().stream()
-                    .noneMatch(
-                        one ->
-                            one.getKey().topic().equals("__share_group_state")
-                                && (one.getValue().leader() == null
-                                    || one.getValue().leader().isEmpty())))
+        .filter(all ->
+            all.entrySet().stream()
+                .noneMatch(one ->
+                    one.getKey().topic().equals("__share_group_state")
+                        && (one.getValue().leader() == null || one.getValue().leader().isEmpty())))
         .isPresent();
   }
 
@@ -308,9 +305,8 @@ final class RandomApplications {
         }
         consumer.commitSync(commits);
         if (conditions.contains(Condition.STALE_EPOCH)) {
-          commits.replaceAll(
-              (id, commit) ->
-                  new OffsetAndMetadata(commit.offset(), Optional.of(firstEpochs.get(id)), ""));
+          commits.replaceAll((id, commit) ->
+              new OffsetAndMetadata(commit.offset(), Optional.of(firstEpochs.get(id)), ""));
           stale.commitSync(commits);
         }
       }

@@ -117,9 +117,8 @@ final class RandomChecks {
     }
     checkLoss(run, before, readable, leader, wrong);
     Set<Integer> known = new TreeSet<>(before.assignment());
-    known.removeIf(
-        broker ->
-            !run.up.contains(broker) && !(run.dead.contains(broker) && logs.containsKey(broker)));
+    known.removeIf(broker ->
+        !run.up.contains(broker) && !(run.dead.contains(broker) && logs.containsKey(broker)));
     checkLoss(run, run.withDisks.get(id), known, leader, wrong);
     for (int broker : steady ? logs.keySet() : Set.<Integer>of()) {
       Set<Entry> old = entries(Set.of(broker), logs);

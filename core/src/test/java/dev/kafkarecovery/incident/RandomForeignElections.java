@@ -98,17 +98,15 @@ final class RandomForeignElections {
         history.partitions.stream().filter(this::diskShowsLoss).forEach(shown::add);
         shown.stream()
             .filter(id -> found.stream().noneMatch(one -> one.id().equals(id)))
-            .forEach(
-                id ->
-                    wrong.add(difference(evidence, id, "a disk shows a loss that was not found")));
+            .forEach(id ->
+                wrong.add(difference(evidence, id, "a disk shows a loss that was not found")));
       } else {
         for (Map.Entry<TopicPartition, Integer> made : history.uncleanElections) {
           shown.add(made.getKey());
           if (found.stream()
-              .noneMatch(
-                  one ->
-                      one.id().equals(made.getKey())
-                          && PartitionState.sameOutage(made.getValue(), one.epoch()))) {
+              .noneMatch(one ->
+                  one.id().equals(made.getKey())
+                      && PartitionState.sameOutage(made.getValue(), one.epoch()))) {
             wrong.add(
                 difference(
                     evidence,
@@ -182,10 +180,9 @@ final class RandomForeignElections {
     boolean recorded = found.elected().isPresent();
     boolean attempted =
         history.attemptedElections.stream()
-            .anyMatch(
-                one ->
-                    one.getKey().equals(found.id())
-                        && (!recorded || PartitionState.sameOutage(one.getValue(), found.epoch())));
+            .anyMatch(one ->
+                one.getKey().equals(found.id())
+                    && (!recorded || PartitionState.sameOutage(one.getValue(), found.epoch())));
     return attempted || (!recorded && history.anyDiskEmptied);
   }
 
@@ -201,10 +198,9 @@ final class RandomForeignElections {
       for (LogBatch batch : lab.replicaBatches(stopped, id.topic(), id.partition())) {
         boolean replaced =
             kept.stream()
-                .anyMatch(
-                    other ->
-                        other.baseOffset() == batch.baseOffset()
-                            && other.leaderEpoch() != batch.leaderEpoch());
+                .anyMatch(other ->
+                    other.baseOffset() == batch.baseOffset()
+                        && other.leaderEpoch() != batch.leaderEpoch());
         boolean beyondEnd =
             !kept.isEmpty()
                 && batch.baseOffset()

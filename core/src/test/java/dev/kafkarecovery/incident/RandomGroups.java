@@ -121,12 +121,11 @@ final class RandomGroups {
           .listShareGroupOffsets(Map.of(name, new ListShareGroupOffsetsSpec()))
           .partitionsToOffsetInfo(name)
           .get()
-          .forEach(
-              (id, info) -> {
-                if (info != null && info.startOffset() >= 0) {
-                  starts.put(id, info.startOffset());
-                }
-              });
+          .forEach((id, info) -> {
+            if (info != null && info.startOffset() >= 0) {
+              starts.put(id, info.startOffset());
+            }
+          });
     }
     return starts;
   }

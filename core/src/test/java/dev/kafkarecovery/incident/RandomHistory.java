@@ -328,9 +328,8 @@ final class RandomHistory implements AutoCloseable {
       wanted.put(kafka(id), RecordsToDelete.beforeOffset(before));
       for (int broker : up) {
         lab.replicaLog(broker, id.topic(), id.partition())
-            .ifPresent(
-                log ->
-                    deletedBefore.merge(id, before < 0 ? log.logEndOffset() : before, Math::max));
+            .ifPresent(log ->
+                deletedBefore.merge(id, before < 0 ? log.logEndOffset() : before, Math::max));
       }
       say(id, "records deleted before " + before);
     }
@@ -364,16 +363,15 @@ final class RandomHistory implements AutoCloseable {
     var wanted =
         new HashMap<org.apache.kafka.common.TopicPartition, Optional<NewPartitionReassignment>>();
     led(0.08)
-        .forEach(
-            (id, replicas) -> {
-              if (!replicas.contains(down)) {
-                List<Integer> target = new ArrayList<>(replicas);
-                target.set(random.nextInt(target.size()), down);
-                wanted.put(kafka(id), Optional.of(new NewPartitionReassignment(target)));
-                say(id, "reassignment to %s begun".formatted(target));
-                reassigned.add(id);
-              }
-            });
+        .forEach((id, replicas) -> {
+          if (!replicas.contains(down)) {
+            List<Integer> target = new ArrayList<>(replicas);
+            target.set(random.nextInt(target.size()), down);
+            wanted.put(kafka(id), Optional.of(new NewPartitionReassignment(target)));
+            say(id, "reassignment to %s begun".formatted(target));
+            reassigned.add(id);
+          }
+        });
     done(admin.alterPartitionReassignments(wanted).all());
   }
 
@@ -460,10 +458,9 @@ final class RandomHistory implements AutoCloseable {
         } else if (System.nanoTime() - changed > STUCK.toNanos()) {
           open.stream()
               .map(PartitionState::id)
-              .filter(
-                  id ->
-                      hasSetting(id, "remote.storage.enable")
-                          || BrokerLogs.followerFailed(lab, id.toString()))
+              .filter(id ->
+                  hasSetting(id, "remote.storage.enable")
+                      || BrokerLogs.followerFailed(lab, id.toString()))
               .filter(stuck::add)
               .forEach(id -> say("", id + ": a follower is stuck"));
         }

@@ -138,13 +138,10 @@ final class RandomLogs {
     for (int broker : RandomHistory.BROKERS) {
       var held = partitions.stream().filter(id -> folder(broker, id).isPresent()).toList();
       var starts = up.contains(broker) ? liveStarts(broker, held) : diskStarts(broker, held);
-      starts.forEach(
-          (id, start) ->
-              lab.replicaLog(broker, id.topic(), id.partition())
-                  .ifPresent(
-                      log ->
-                          all.get(id)
-                              .put(broker, log(broker, id, start, log, up.contains(broker)))));
+      starts.forEach((id, start) ->
+          lab.replicaLog(broker, id.topic(), id.partition())
+              .ifPresent(log ->
+                  all.get(id).put(broker, log(broker, id, start, log, up.contains(broker)))));
     }
     return all;
   }

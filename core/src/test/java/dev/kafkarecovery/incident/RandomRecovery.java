@@ -193,16 +193,14 @@ final class RandomRecovery implements AutoCloseable {
     history
         .logs
         .read(history.partitions, Set.of())
-        .forEach(
-            (id, logs) ->
-                logs.forEach(
-                    (broker, log) -> {
-                      if (partitions.get(id).offline()
-                          && history.up.contains(broker)
-                          && log.localRecords() < log.entries().size()) {
-                        thinned.add(id);
-                      }
-                    }));
+        .forEach((id, logs) ->
+            logs.forEach((broker, log) -> {
+              if (partitions.get(id).offline()
+                  && history.up.contains(broker)
+                  && log.localRecords() < log.entries().size()) {
+                thinned.add(id);
+              }
+            }));
     long offloaded =
         thinned.stream().filter(id -> history.hasSetting(id, "remote.storage.enable")).count();
     return "%d offloaded and %d compacted candidates"
@@ -320,9 +318,8 @@ final class RandomRecovery implements AutoCloseable {
       history.say(
           "", "%s: Kafka dropped %d of %d offloaded records".formatted(id, dropped, atRisk));
     }
-    after.replaceAll(
-        (broker, log) ->
-            history.up.contains(broker) ? log.withDeleted(elected, deleted.or(warned)) : log);
+    after.replaceAll((broker, log) ->
+        history.up.contains(broker) ? log.withDeleted(elected, deleted.or(warned)) : log);
   }
 
   /** What a user deleted, or an earlier unclean leader removed from remote storage. */
@@ -352,10 +349,8 @@ final class RandomRecovery implements AutoCloseable {
       var logs = history.logs.read(history.partitions, history.up);
       if (attempt == 5
           || partitions.stream()
-              .allMatch(
-                  one ->
-                      RandomChecks.misread(one, logs.get(one.id()), history.up, Set.of())
-                          .isEmpty())) {
+              .allMatch(one ->
+                  RandomChecks.misread(one, logs.get(one.id()), history.up, Set.of()).isEmpty())) {
         return logs;
       }
       TimeUnit.MILLISECONDS.sleep(200);
@@ -369,9 +364,8 @@ final class RandomRecovery implements AutoCloseable {
     for (Decision decision : Advised.decide(Set.of(), snapshot)) {
       PartitionState partition = decision.partition();
       List<Integer> known = new ArrayList<>(partition.assignment());
-      known.removeIf(
-          broker ->
-              partition.log(broker).isEmpty() || !partition.replica(broker).orElseThrow().online());
+      known.removeIf(broker ->
+          partition.log(broker).isEmpty() || !partition.replica(broker).orElseThrow().online());
       if ((decision.leader().isPresent() && decision.kind() != Decision.Kind.AWAIT_BROKER)) {
         int leader =
             byHand ? known.get(random.nextInt(known.size())) : decision.leader().getAsInt();

@@ -184,11 +184,10 @@ final class RandomRepair {
     assertThat(found.openTransactions()).as("transactions left open").isEmpty();
     assertThat(found.all())
         .as("left after the repair")
-        .allMatch(
-            one ->
-                one.optional()
-                    || one.is(ReplicaCheck.REPLICAS_OUT_OF_SYNC)
-                    || one.is(ReplicaCheck.DELETES_BEFORE_UPLOAD));
+        .allMatch(one ->
+            one.optional()
+                || one.is(ReplicaCheck.REPLICAS_OUT_OF_SYNC)
+                || one.is(ReplicaCheck.DELETES_BEFORE_UPLOAD));
     assertThat(admin.assignments())
         .allSatisfy((id, replicas) -> assertThat(replicas).as("%s", id).noneMatch(lost::contains));
     assertThat(admin.settings()).isEqualTo(settings);
@@ -293,11 +292,10 @@ final class RandomRepair {
         .apply(any -> {}, () -> false)
         .report()
         .results()
-        .forEach(
-            one -> {
-              results.add(one.id() + " " + one.code());
-              elected.add(one.id().toString());
-            });
+        .forEach(one -> {
+          results.add(one.id() + " " + one.code());
+          elected.add(one.id().toString());
+        });
     history.say("", operation.getClass().getSimpleName() + ": " + results);
   }
 
@@ -370,13 +368,12 @@ final class RandomRepair {
                 .filter(id -> id.topic().equals(ClusterHealth.OFFSETS))
                 .toList())
         .keySet()
-        .forEach(
-            group ->
-                RandomHistory.done(
-                    history
-                        .admin
-                        .alterConsumerGroupOffsets(group, Map.of(any, new OffsetAndMetadata(start)))
-                        .all()));
+        .forEach(group ->
+            RandomHistory.done(
+                history
+                    .admin
+                    .alterConsumerGroupOffsets(group, Map.of(any, new OffsetAndMetadata(start)))
+                    .all()));
   }
 
   private void confirm(Findings allClear) throws Exception {

@@ -52,19 +52,14 @@ record StockAdmin(Admin admin) {
         .describeConfigs(resources)
         .all()
         .get()
-        .forEach(
-            (resource, config) ->
-                config.entries().stream()
-                    .filter(entry -> entry.source().name().startsWith("DYNAMIC"))
-                    .forEach(
-                        entry ->
-                            settings.add(
-                                "%s: %s=%s (%s)"
-                                    .formatted(
-                                        resource.name(),
-                                        entry.name(),
-                                        entry.value(),
-                                        entry.source()))));
+        .forEach((resource, config) ->
+            config.entries().stream()
+                .filter(entry -> entry.source().name().startsWith("DYNAMIC"))
+                .forEach(entry ->
+                    settings.add(
+                        "%s: %s=%s (%s)"
+                            .formatted(
+                                resource.name(), entry.name(), entry.value(), entry.source()))));
     return settings;
   }
 
@@ -85,18 +80,17 @@ record StockAdmin(Admin admin) {
       throws Exception {
     assertThat(admin.listPartitionReassignments().reassignments().get()).isEmpty();
     Map<TopicPartition, TopicPartitionInfo> now = partitions();
-    before.forEach(
-        (id, old) -> {
-          List<Integer> replicas = Topics.ids(now.get(id).replicas());
-          assertThat(replicas)
-              .as("replicas of %s, before %s", id, old)
-              .isSubsetOf(live)
-              .hasSize(Math.min(old.size(), live.size()))
-              .containsAll(old.stream().filter(live::contains).toList())
-              .hasSameElementsAs(Topics.ids(now.get(id).isr()));
-          if (live.containsAll(old)) {
-            assertThat(replicas).as("%s needed no move", id).isEqualTo(old);
-          }
-        });
+    before.forEach((id, old) -> {
+      List<Integer> replicas = Topics.ids(now.get(id).replicas());
+      assertThat(replicas)
+          .as("replicas of %s, before %s", id, old)
+          .isSubsetOf(live)
+          .hasSize(Math.min(old.size(), live.size()))
+          .containsAll(old.stream().filter(live::contains).toList())
+          .hasSameElementsAs(Topics.ids(now.get(id).isr()));
+      if (live.containsAll(old)) {
+        assertThat(replicas).as("%s needed no move", id).isEqualTo(old);
+      }
+    });
   }
 }

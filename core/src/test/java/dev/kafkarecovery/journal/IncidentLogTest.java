@@ -114,9 +114,8 @@ final class IncidentLogTest {
   @Test
   void journal_without_history_events_is_read_from_its_requests() throws Exception {
     elect("a", Optional.empty());
-    keep(
-        lines ->
-            Stream.concat(lines.filter(line -> !line.contains("\"incident\"")), Stream.of("junk")));
+    keep(lines ->
+        Stream.concat(lines.filter(line -> !line.contains("\"incident\"")), Stream.of("junk")));
 
     assertElectedWithLossOf30();
     assertThat(context(Optional.empty()).history().unreadable()).hasSize(1);
@@ -166,9 +165,9 @@ final class IncidentLogTest {
       throws Exception {
     String left =
         """
-      {"at":"2025-11-30T04:00:00Z","event":"run-started","clusterId":"fake-cluster","run":"1"}
-      {"at":"2025-11-30T04:00:01Z","event":"order-sent","partitions":{"a-3":{"before":[1,2],"set":[2,1]}},"run":"1"}
-      """;
+        {"at":"2025-11-30T04:00:00Z","event":"run-started","clusterId":"fake-cluster","run":"1"}
+        {"at":"2025-11-30T04:00:01Z","event":"order-sent","partitions":{"a-3":{"before":[1,2],"set":[2,1]}},"run":"1"}
+        """;
     Path state = Files.createDirectories(folder.resolve("state"));
     String old = JournalFolder.name(now.minus(Duration.ofDays(365)), 999_999_999);
     for (String name :

@@ -94,11 +94,10 @@ final class AddOnClientTest {
               .addLogs(partitions, brokers, gaps, LIMIT);
 
       assertThat(told.get(0).log(5))
-          .hasValueSatisfying(
-              log -> {
-                assertThat(List.of(log.startOffset(), log.endOffset())).containsExactly(40L, 2050L);
-                assertThat(log.lastEpoch()).isEqualTo(4);
-              });
+          .hasValueSatisfying(log -> {
+            assertThat(List.of(log.startOffset(), log.endOffset())).containsExactly(40L, 2050L);
+            assertThat(log.lastEpoch()).isEqualTo(4);
+          });
       assertThat(log(told.get(1)).isUnknown(Reason.RECOVERING)).isTrue();
       assertThat(log(told.get(2)).isUnknown(Reason.NOT_LIVE)).isTrue();
       assertThat(told.get(0).replica(6).get().log().isKnown()).isFalse();

@@ -29,22 +29,18 @@ final class BootstrapComparisonTest {
     var answer = new MetadataResponseData().setClusterId(clusterId);
     brokers
         .chars()
-        .forEach(
-            digit ->
-                answer
-                    .brokers()
-                    .add(
-                        new MetadataResponseBroker()
-                            .setNodeId(digit - '0')
-                            .setHost("127.0.0.1")
-                            .setPort(digit)));
+        .forEach(digit ->
+            answer
+                .brokers()
+                .add(
+                    new MetadataResponseBroker()
+                        .setNodeId(digit - '0')
+                        .setHost("127.0.0.1")
+                        .setPort(digit)));
     topics
         .chars()
-        .forEach(
-            letter ->
-                answer
-                    .topics()
-                    .add(new MetadataResponseTopic().setName(Character.toString(letter))));
+        .forEach(letter ->
+            answer.topics().add(new MetadataResponseTopic().setName(Character.toString(letter))));
     return new FakePort(
         new FakeBroker().on(ApiKeys.METADATA, MetadataRequest.class, any -> answer));
   }

@@ -94,12 +94,10 @@ final class DiagnosisTest {
   private MetadataResponseData metadata(MetadataRequest request) {
     fullMetadataReads.addAndGet(request.isAllTopics() ? 1 : 0);
     MetadataResponseData metadata = new MetadataResponseData().setClusterId("c").setControllerId(2);
-    advertised.forEach(
-        (id, port) ->
-            metadata
-                .brokers()
-                .add(
-                    new MetadataResponseBroker().setNodeId(id).setHost("127.0.0.1").setPort(port)));
+    advertised.forEach((id, port) ->
+        metadata
+            .brokers()
+            .add(new MetadataResponseBroker().setNodeId(id).setHost("127.0.0.1").setPort(port)));
     MetadataResponseTopic foo = new MetadataResponseTopic().setName("foo");
     for (int leader : leaders) {
       foo.partitions()
@@ -134,11 +132,10 @@ final class DiagnosisTest {
     advertised.put(1, listen(FakePort.SILENT));
     advertised.put(
         2,
-        listen(
-            socket -> {
-              attempts.incrementAndGet();
-              socket.close();
-            }));
+        listen(socket -> {
+          attempts.incrementAndGet();
+          socket.close();
+        }));
     ClusterSnapshot seen = snapshot(listen(broker(() -> Errors.NONE)));
     assertThat(seen.bootstrapOnly()).isTrue();
     assertThat(seen.gaps())
@@ -304,11 +301,10 @@ final class DiagnosisTest {
   @Test
   void late_answer_of_a_slow_controller_counts() throws Exception {
     FakeBroker broker =
-        broker(
-            () -> {
-              LockSupport.parkNanos(Duration.ofSeconds(2).toNanos());
-              return Errors.NONE;
-            });
+        broker(() -> {
+          LockSupport.parkNanos(Duration.ofSeconds(2).toNanos());
+          return Errors.NONE;
+        });
     advertised.put(1, listen(broker));
     assertThat(snapshot(advertised.get(1)).has(MissingEvidence.Kind.CONTROLLER)).isFalse();
     assertThat(broker.heard).containsOnlyOnce(ApiKeys.LIST_PARTITION_REASSIGNMENTS);

@@ -34,11 +34,9 @@ final class EpochSearchTest {
   private static PartitionState withLastEpochs(PartitionState partition) {
     return partition.withReplicas(
         partition.replicas().stream()
-            .map(
-                one ->
-                    one.withLog(
-                        one.log()
-                            .map(log -> log.withEpochs(log.epochs().stream().limit(1).toList()))))
+            .map(one ->
+                one.withLog(
+                    one.log().map(log -> log.withEpochs(log.epochs().stream().limit(1).toList()))))
             .toList());
   }
 

@@ -70,14 +70,13 @@ final class FakePort implements AutoCloseable {
       try {
         Socket socket = server.accept();
         sockets.add(socket);
-        start(
-            () -> {
-              try {
-                listener.talk(socket);
-              } catch (IOException gone) {
-                // The client has hung up, or the test is over.
-              }
-            });
+        start(() -> {
+          try {
+            listener.talk(socket);
+          } catch (IOException gone) {
+            // The client has hung up, or the test is over.
+          }
+        });
       } catch (IOException closed) {
         return;
       }

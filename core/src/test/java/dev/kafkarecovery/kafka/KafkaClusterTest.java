@@ -127,12 +127,10 @@ final class KafkaClusterTest {
   private MetadataResponseData metadata() {
     MetadataResponseData metadata =
         new MetadataResponseData().setClusterId("c").setControllerId(controller);
-    ports.forEach(
-        (id, port) ->
-            metadata
-                .brokers()
-                .add(
-                    new MetadataResponseBroker().setNodeId(id).setHost("127.0.0.1").setPort(port)));
+    ports.forEach((id, port) ->
+        metadata
+            .brokers()
+            .add(new MetadataResponseBroker().setNodeId(id).setHost("127.0.0.1").setPort(port)));
     MetadataResponseTopic foo = new MetadataResponseTopic().setName("foo").setTopicId(TOPIC);
     for (int n = 0; n < PARTITIONS; n++) {
       foo.partitions()
@@ -165,20 +163,19 @@ final class KafkaClusterTest {
         .topics()
         .get(0)
         .partitions()
-        .forEach(
-            asked -> {
-              MemoryRecords batch =
-                  MemoryRecords.withRecords(
-                      asked.fetchOffset(), Compression.NONE, 5, new SimpleRecord(new byte[1]));
-              foo.partitions()
-                  .add(
-                      new PartitionData()
-                          .setPartitionIndex(asked.partition())
-                          .setHighWatermark(6)
-                          .setLogStartOffset(2)
-                          .setRecords(full[0] ? MemoryRecords.EMPTY : batch));
-              full[0] = true;
-            });
+        .forEach(asked -> {
+          MemoryRecords batch =
+              MemoryRecords.withRecords(
+                  asked.fetchOffset(), Compression.NONE, 5, new SimpleRecord(new byte[1]));
+          foo.partitions()
+              .add(
+                  new PartitionData()
+                      .setPartitionIndex(asked.partition())
+                      .setHighWatermark(6)
+                      .setLogStartOffset(2)
+                      .setRecords(full[0] ? MemoryRecords.EMPTY : batch));
+          full[0] = true;
+        });
     return new FetchResponseData().setResponses(List.of(foo));
   }
 
@@ -208,12 +205,11 @@ final class KafkaClusterTest {
     for (int n = 0; n < PARTITIONS; n++) {
       Map<Integer, Observed<ReplicaLog>> logs = logs(snapshot, n);
       assertThat(logs.remove(1).asOptional())
-          .hasValueSatisfying(
-              log -> {
-                assertThat(List.of(log.startOffset(), log.endOffset(), log.highWatermark()))
-                    .containsExactly(2L, 7L, 6L);
-                assertThat(log.lastEpoch()).isEqualTo(5);
-              });
+          .hasValueSatisfying(log -> {
+            assertThat(List.of(log.startOffset(), log.endOffset(), log.highWatermark()))
+                .containsExactly(2L, 7L, 6L);
+            assertThat(log.lastEpoch()).isEqualTo(5);
+          });
       assertThat(logs).allSatisfy((id, log) -> assertThat(log.isKnown()).isFalse());
       assertThat(logs.get(2).isUnknown(Reason.UNREACHABLE)).isTrue();
       assertThat(logs.get(3).isUnknown(Reason.NOT_RESPONDING)).isTrue();
@@ -312,16 +308,15 @@ final class KafkaClusterTest {
     reserved.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     ports.put(2, reserved.getLocalPort());
     CompletableFuture<Void> restarted =
-        CompletableFuture.runAsync(
-            () -> {
-              try {
-                TimeUnit.MILLISECONDS.sleep(1_500);
-                reserved.close();
-                broker(2, healthy());
-              } catch (IOException | InterruptedException e) {
-                throw new IllegalStateException(e);
-              }
-            });
+        CompletableFuture.runAsync(() -> {
+          try {
+            TimeUnit.MILLISECONDS.sleep(1_500);
+            reserved.close();
+            broker(2, healthy());
+          } catch (IOException | InterruptedException e) {
+            throw new IllegalStateException(e);
+          }
+        });
     try (KafkaCluster cluster = cluster(1)) {
       ClusterSnapshot snapshot = cluster.snapshot(Targets.ALL_OFFLINE, Duration.ofSeconds(20));
       restarted.join();
@@ -613,12 +608,10 @@ final class KafkaClusterTest {
                   if (left.getAndDecrement() > 0) {
                     metadata
                         .topics()
-                        .forEach(
-                            topic ->
-                                topic
-                                    .partitions()
-                                    .forEach(
-                                        partition -> partition.setOfflineReplicas(List.of(1))));
+                        .forEach(topic ->
+                            topic
+                                .partitions()
+                                .forEach(partition -> partition.setOfflineReplicas(List.of(1))));
                   }
                   return metadata;
                 }));

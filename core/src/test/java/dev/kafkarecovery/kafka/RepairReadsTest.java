@@ -95,15 +95,14 @@ final class RepairReadsTest {
   private MetadataResponseData metadata(MetadataRequest request) {
     var answer = new MetadataResponseData().setClusterId("c").setControllerId(1);
     (followerListed ? Map.of(1, leader, 2, follower) : Map.of(1, leader))
-        .forEach(
-            (id, port) ->
-                answer
-                    .brokers()
-                    .add(
-                        new MetadataResponseBroker()
-                            .setNodeId(id)
-                            .setHost("127.0.0.1")
-                            .setPort(port.number())));
+        .forEach((id, port) ->
+            answer
+                .brokers()
+                .add(
+                    new MetadataResponseBroker()
+                        .setNodeId(id)
+                        .setHost("127.0.0.1")
+                        .setPort(port.number())));
     var partition =
         new MetadataResponsePartition()
             .setLeaderId(1)

@@ -215,12 +215,11 @@ public final class SyntheticCluster implements AutoCloseable {
   private ApiMessage commits(OffsetFetchRequest request) {
     var answer = new OffsetFetchResponseData();
     var partitions =
-        perPartition(
-            n ->
-                new OffsetFetchResponsePartitions()
-                    .setPartitionIndex(n)
-                    .setCommittedOffset(committed)
-                    .setCommittedLeaderEpoch(0));
+        perPartition(n ->
+            new OffsetFetchResponsePartitions()
+                .setPartitionIndex(n)
+                .setCommittedOffset(committed)
+                .setCommittedLeaderEpoch(0));
     for (var group : request.data().groups()) {
       var topic =
           new OffsetFetchResponseTopics().setName(group.groupId()).setPartitions(partitions);

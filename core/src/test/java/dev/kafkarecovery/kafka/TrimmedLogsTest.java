@@ -40,22 +40,19 @@ final class TrimmedLogsTest {
     PartitionState partition =
         Partitions.partition("t", 0)
             .alive(1, 105, "0:110")
-            .with(
-                leader ->
-                    leader.withStorage(
-                        Optional.of(new Replica.Storage("/d", batch.sizeInBytes() + otherBytes))))
+            .with(leader ->
+                leader.withStorage(
+                    Optional.of(new Replica.Storage("/d", batch.sizeInBytes() + otherBytes))))
             .onDisk(3, "0:100")
-            .with(
-                disk ->
-                    disk.withStorage(
-                        disk.storage()
-                            .map(
-                                place ->
-                                    place.onDisk(
-                                        OptionalLong.of(1),
-                                        new Replica.Dated(0, 0),
-                                        /* clean= */ true,
-                                        OptionalLong.empty()))))
+            .with(disk ->
+                disk.withStorage(
+                    disk.storage()
+                        .map(place ->
+                            place.onDisk(
+                                OptionalLong.of(1),
+                                new Replica.Dated(0, 0),
+                                /* clean= */ true,
+                                OptionalLong.empty()))))
             .leader(1)
             .isr(1)
             .passedOn(4)

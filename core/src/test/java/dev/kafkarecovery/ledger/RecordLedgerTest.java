@@ -296,10 +296,8 @@ final class RecordLedgerTest {
         pay()
             .alive(1, "0:100")
             .replica(3, Replica.State.ON_DISK, Observed.known(Partitions.log(120, "2:150")))
-            .with(
-                disk ->
-                    disk.withStorage(
-                        disk.storage().map(place -> trimmed ? place.asTrimmed() : place)))
+            .with(disk ->
+                disk.withStorage(disk.storage().map(place -> trimmed ? place.asTrimmed() : place)))
             .isr(3)
             .build();
     seen.add(PartitionReading.ofOffline(offline, ElectionSources.NONE).orElseThrow());

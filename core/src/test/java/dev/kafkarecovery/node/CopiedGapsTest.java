@@ -50,11 +50,10 @@ final class CopiedGapsTest {
             .with(disk -> disk.withLog(Replica.State.ON_DISK_DAMAGED, disk.log()));
     state = (onOtherDisk ? state.killed(2, "0:95") : state).isr(3);
     FakeCluster cluster = new FakeCluster(Clock.systemUTC()).put(state);
-    cluster.logs(
-        (id, broker, offset, bytes) ->
-            nextOfLive == null
-                ? Observed.unknown(Observed.Reason.NOT_RESPONDING, "")
-                : Observed.known(batchAt(offset == 49 ? from49 : nextOfLive)));
+    cluster.logs((id, broker, offset, bytes) ->
+        nextOfLive == null
+            ? Observed.unknown(Observed.Reason.NOT_RESPONDING, "")
+            : Observed.known(batchAt(offset == 49 ? from49 : nextOfLive)));
     TopicPolicy policy =
         new TopicPolicy(compacted, !compacted, false, OptionalLong.empty(), OptionalLong.empty());
 
@@ -77,11 +76,10 @@ final class CopiedGapsTest {
     List<PartitionState> offline = List.of(state.build());
     FakeCluster cluster = new FakeCluster(Clock.systemUTC()).put(state);
     List<Long> asked = new ArrayList<>();
-    cluster.logs(
-        (id, broker, offset, bytes) -> {
-          asked.add(offset);
-          return Observed.known(batchAt(offset == 49 ? 49 : 80));
-        });
+    cluster.logs((id, broker, offset, bytes) -> {
+      asked.add(offset);
+      return Observed.known(batchAt(offset == 49 ? 49 : 80));
+    });
     Map<String, TopicPolicy> policies =
         Map.of(
             "state",

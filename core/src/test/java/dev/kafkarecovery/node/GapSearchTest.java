@@ -37,11 +37,10 @@ final class GapSearchTest {
             .leader(1)
             .isr(1);
     FakeCluster cluster = new FakeCluster(Clock.systemUTC()).put(state);
-    cluster.logs(
-        (id, broker, offset, bytes) ->
-            nextOfLeader == null
-                ? Observed.unknown(Observed.Reason.NOT_RESPONDING, "")
-                : Observed.known(batchAt(nextOfLeader)));
+    cluster.logs((id, broker, offset, bytes) ->
+        nextOfLeader == null
+            ? Observed.unknown(Observed.Reason.NOT_RESPONDING, "")
+            : Observed.known(batchAt(nextOfLeader)));
 
     PartitionState marked = new GapSearch(cluster, 3).withHoles(List.of(state.build())).get(0);
 

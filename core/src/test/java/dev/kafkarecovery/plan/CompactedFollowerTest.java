@@ -24,10 +24,9 @@ final class CompactedFollowerTest {
     PartitionState state =
         partition
             .build()
-            .mapReplicas(
-                one ->
-                    one.withLog(
-                        one.log().map(log -> log.cleanableIf(one.broker() == 3, cleanedBefore))));
+            .mapReplicas(one ->
+                one.withLog(
+                    one.log().map(log -> log.cleanableIf(one.broker() == 3, cleanedBefore))));
     return Snapshots.of("c", Instant.EPOCH, List.of(), 1, List.of(state), List.of());
   }
 

@@ -85,13 +85,10 @@ final class EmptiedLogTest {
             .onDisk(3, 20, "0:40")
             .isr(3)
             .build()
-            .mapReplicas(
-                replica ->
-                    replica.broker() == 3
-                        ? replica
-                            .withStorage(Optional.of(new Replica.Storage("d", 1)))
-                            .withFlaw(hole)
-                        : replica);
+            .mapReplicas(replica ->
+                replica.broker() == 3
+                    ? replica.withStorage(Optional.of(new Replica.Storage("d", 1))).withFlaw(hole)
+                    : replica);
 
     assertThat(verdict(offline).withLost(Set.copyOf(List.of(lost, alsoLost))).startable())
         .isEqualTo(starts);

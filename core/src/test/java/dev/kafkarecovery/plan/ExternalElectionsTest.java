@@ -77,15 +77,14 @@ final class ExternalElectionsTest {
 
   private static List<String> shown(List<ExternalElection> elections) {
     return elections.stream()
-        .map(
-            one ->
-                "epoch %d, %s, %d lost from %d, unread %s"
-                    .formatted(
-                        one.epoch(),
-                        one.proven() ? "proven" : "unproven",
-                        one.lostAtLeast(),
-                        one.from().orElseThrow(),
-                        one.unread()))
+        .map(one ->
+            "epoch %d, %s, %d lost from %d, unread %s"
+                .formatted(
+                    one.epoch(),
+                    one.proven() ? "proven" : "unproven",
+                    one.lostAtLeast(),
+                    one.from().orElseThrow(),
+                    one.unread()))
         .toList();
   }
 

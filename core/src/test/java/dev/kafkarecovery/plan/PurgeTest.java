@@ -41,24 +41,21 @@ final class PurgeTest {
     Partitions builder =
         Partitions.partition("t", 0)
             .alive(1, start, epochs)
-            .with(
-                replica ->
-                    trimmed
-                        ? replica.withStorage(replica.storage().map(Replica.Storage::asTrimmed))
-                        : replica)
+            .with(replica ->
+                trimmed
+                    ? replica.withStorage(replica.storage().map(Replica.Storage::asTrimmed))
+                    : replica)
             .onDisk(3, "0:100")
-            .with(
-                replica ->
-                    replica.withStorage(
-                        replica
-                            .storage()
-                            .map(
-                                place ->
-                                    place.onDisk(
-                                        OptionalLong.of(1),
-                                        new Replica.Dated(0, 0),
-                                        clean,
-                                        OptionalLong.empty()))))
+            .with(replica ->
+                replica.withStorage(
+                    replica
+                        .storage()
+                        .map(place ->
+                            place.onDisk(
+                                OptionalLong.of(1),
+                                new Replica.Dated(0, 0),
+                                clean,
+                                OptionalLong.empty()))))
             .highWatermark(3, 90)
             .leader(1)
             .isr(1);

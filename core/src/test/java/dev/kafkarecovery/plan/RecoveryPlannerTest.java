@@ -164,10 +164,8 @@ final class RecoveryPlannerTest {
     PartitionState partition =
         searched.withReplicas(
             searched.replicas().stream()
-                .map(
-                    one ->
-                        one.withLog(
-                            one.log().map(log -> log.withEpochs(log.epochs().subList(0, 1)))))
+                .map(one ->
+                    one.withLog(one.log().map(log -> log.withEpochs(log.epochs().subList(0, 1)))))
                 .toList());
     assertThat(DataLoss.of(partition, 1, Set.of()).lost()).isEmpty();
     assertThat(DataLoss.of(partition, 2, Set.of()).lost()).isEmpty();

@@ -39,11 +39,10 @@ final class StartRisksPropertyTest {
     StartVerdict verdict = verdict(partition);
     boolean safeOnceSaved = verdict.withUnsaved(List.of()).kind() == StartVerdict.Kind.SAFE;
     Statistics.collect(safeOnceSaved ? verdict.kind() : StartVerdict.Kind.KEEP_DOWN);
-    Statistics.coverage(
-        coverage -> {
-          coverage.check(StartVerdict.Kind.SAFE).percentage(share -> share > 5);
-          coverage.check(StartVerdict.Kind.SAVE_FIRST).percentage(share -> share > 5);
-        });
+    Statistics.coverage(coverage -> {
+      coverage.check(StartVerdict.Kind.SAFE).percentage(share -> share > 5);
+      coverage.check(StartVerdict.Kind.SAVE_FIRST).percentage(share -> share > 5);
+    });
     if (!safeOnceSaved) {
       return;
     }
@@ -77,11 +76,10 @@ final class StartRisksPropertyTest {
   private static PartitionState stopped(Replication history, List<Integer> brokers) {
     return history
         .offline(IntStream.range(0, history.logs().size()).boxed().toList())
-        .mapReplicas(
-            replica ->
-                brokers.contains(replica.broker())
-                    ? replica.withLog(Replica.State.ON_DISK, replica.log())
-                    : replica);
+        .mapReplicas(replica ->
+            brokers.contains(replica.broker())
+                ? replica.withLog(Replica.State.ON_DISK, replica.log())
+                : replica);
   }
 
   /**
@@ -98,11 +96,10 @@ final class StartRisksPropertyTest {
                 .toList());
     int unread = 1 + random.nextInt(3 * count);
     logs =
-        logs.mapReplicas(
-            replica ->
-                replica.broker() == unread
-                    ? replica.withLog(Replica.State.FENCED, Observed.unknown(Reason.NOT_LIVE, ""))
-                    : replica);
+        logs.mapReplicas(replica ->
+            replica.broker() == unread
+                ? replica.withLog(Replica.State.FENCED, Observed.unknown(Reason.NOT_LIVE, ""))
+                : replica);
     List<Integer> lastLeader = List.of(random.nextInt(count));
     boolean withElr = random.nextBoolean();
     return new PartitionState(

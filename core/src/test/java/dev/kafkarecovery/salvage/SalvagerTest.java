@@ -236,11 +236,8 @@ final class SalvagerTest {
     PartitionState partition =
         logs.election(P, 20, 2)
             .partition()
-            .mapReplicas(
-                replica ->
-                    replica
-                        .withStorage(Optional.of(new Replica.Storage("/data", 1)))
-                        .withFlaw(gap));
+            .mapReplicas(replica ->
+                replica.withStorage(Optional.of(new Replica.Storage("/data", 1))).withFlaw(gap));
 
     assertThat(salvager.save(List.of(FakeLogs.removal(partition)), stop::get).failed()).isEmpty();
 

@@ -73,9 +73,8 @@ final class Completion {
     }
     command
         .getSubcommands()
-        .forEach(
-            (word, below) ->
-                fish(script, below, typed + "; and __fish_seen_subcommand_from " + word));
+        .forEach((word, below) ->
+            fish(script, below, typed + "; and __fish_seen_subcommand_from " + word));
   }
 
   /** All verbs as one tree. */

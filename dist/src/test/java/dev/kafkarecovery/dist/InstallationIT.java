@@ -218,11 +218,10 @@ final class InstallationIT {
     var options = Pattern.compile("(?m)^ {2,6}(?:-., )?(--[a-z.-]+)").matcher(help.out()).results();
     assertThat(options.map(option -> option.group(1)))
         .contains("--version")
-        .allSatisfy(
-            option -> {
-              assertThat(page).contains(option.replace("-", "\\-"));
-              assertThat(completion).contains("'" + option + "'");
-            });
+        .allSatisfy(option -> {
+          assertThat(page).contains(option.replace("-", "\\-"));
+          assertThat(completion).contains("'" + option + "'");
+        });
   }
 
   @ParameterizedTest
@@ -243,24 +242,24 @@ final class InstallationIT {
         Map.of(
             "bash",
                 """
-      source "$INSTALLED/completion.bash"
-      COMP_WORDS=($COMP_LINE)
-      COMP_CWORD=$((${#COMP_WORDS[@]} - 1))
-      $(complete -p kafka-recovery | cut -d' ' -f5)
-      echo "${COMPREPLY[@]}"
-      """,
+                source "$INSTALLED/completion.bash"
+                COMP_WORDS=($COMP_LINE)
+                COMP_CWORD=$((${#COMP_WORDS[@]} - 1))
+                $(complete -p kafka-recovery | cut -d' ' -f5)
+                echo "${COMPREPLY[@]}"
+                """,
             // Its completion runs only in a terminal. The line is printed once it is completed.
             "zsh",
                 """
-      zmodload zsh/zpty
-      zpty shell zsh -f -i
-      zpty -w shell 'source $INSTALLED/completion.bash; show() { print "<$BUFFER>"; }; zle -N show; bindkey % show; echo ready$?'
-      zpty -r shell seen '*ready0*'
-      zpty -w -n shell "$COMP_LINE"$'\\t%'
-      zpty -r shell seen '*<kafka*>*'
-      line=${${seen##*<}%%>*}
-      [[ $line == $COMP_LINE ]] || print -- ${${=line}[-1]}
-      """,
+                zmodload zsh/zpty
+                zpty shell zsh -f -i
+                zpty -w shell 'source $INSTALLED/completion.bash; show() { print "<$BUFFER>"; }; zle -N show; bindkey % show; echo ready$?'
+                zpty -r shell seen '*ready0*'
+                zpty -w -n shell "$COMP_LINE"$'\\t%'
+                zpty -r shell seen '*<kafka*>*'
+                line=${${seen##*<}%%>*}
+                [[ $line == $COMP_LINE ]] || print -- ${${=line}[-1]}
+                """,
             "fish", "source $INSTALLED/completion.fish; complete -C $COMP_LINE");
     for (String shell : scripts.keySet()) {
       if (new Prerequisite(shell, "command -v timeout && command -v " + shell).isMet()) {

@@ -29,14 +29,13 @@ class DownBrokersIT {
           new Topics(lab.admin()).describe().orElseThrow();
       assertThat(partitions(lab))
           .hasSize(8)
-          .allSatisfy(
-              id -> {
-                assertThat(all.get(id).leader()).isNull();
-                // If it registered before it failed, it has left the ELR for the last known ELR.
-                Set<Integer> lastInSync = Topics.inSync(all.get(id));
-                lastInSync.addAll(Topics.ids(all.get(id).lastKnownElr()));
-                assertThat(lastInSync).isEqualTo(Set.of(3));
-              });
+          .allSatisfy(id -> {
+            assertThat(all.get(id).leader()).isNull();
+            // If it registered before it failed, it has left the ELR for the last known ELR.
+            Set<Integer> lastInSync = Topics.inSync(all.get(id));
+            lastInSync.addAll(Topics.ids(all.get(id).lastKnownElr()));
+            assertThat(lastInSync).isEqualTo(Set.of(3));
+          });
       assertThat(lab.replicaLog(3, "orders.events", 0).map(ReplicaLog::logEndOffset))
           .hasValue(150L);
     }

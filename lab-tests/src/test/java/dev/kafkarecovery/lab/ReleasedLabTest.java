@@ -91,10 +91,8 @@ class ReleasedLabTest {
     Stream.of(type.getConstructors())
         .forEach(one -> all.add(type.getSimpleName() + parameters(one)));
     Stream.of(type.getMethods())
-        .forEach(
-            one ->
-                all.add(
-                    one.getReturnType().getSimpleName() + " " + one.getName() + parameters(one)));
+        .forEach(one ->
+            all.add(one.getReturnType().getSimpleName() + " " + one.getName() + parameters(one)));
     Stream.of(type.getFields())
         .forEach(one -> all.add(one.getType().getSimpleName() + " " + one.getName()));
     return all;

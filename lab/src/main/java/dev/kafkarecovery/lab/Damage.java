@@ -39,15 +39,12 @@ public enum Damage {
     return Stream.of(values())
         .filter(one -> one.label().equals(label))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new LabException.Usage(
-                    "No cause is called %s; the causes are: %s."
-                        .formatted(
-                            label,
-                            Stream.of(values())
-                                .map(Damage::label)
-                                .collect(Collectors.joining(", ")))));
+        .orElseThrow(() ->
+            new LabException.Usage(
+                "No cause is called %s; the causes are: %s."
+                    .formatted(
+                        label,
+                        Stream.of(values()).map(Damage::label).collect(Collectors.joining(", ")))));
   }
 
   /** Damages every log directory of a stopped broker, since it would run on with a sound one. */

@@ -184,13 +184,12 @@ final class Nodes {
   synchronized void release(int id) {
     LabNode node = LabFile.load(dir).node(id);
     node.findBrake()
-        .ifPresent(
-            shell -> {
-              shell.destroyForcibly();
-              awaitGone(shell);
-              node.find().ifPresent(broker -> signal(id, "CONT"));
-              note(LabNode.brakeOf(id), null);
-            });
+        .ifPresent(shell -> {
+          shell.destroyForcibly();
+          awaitGone(shell);
+          node.find().ifPresent(broker -> signal(id, "CONT"));
+          note(LabNode.brakeOf(id), null);
+        });
   }
 
   /** Tells whether something slows a broker. */

@@ -76,17 +76,13 @@ public final class Topics {
     Map<TopicPartition, TopicPartitionInfo> found = new HashMap<>();
     return names()
         .flatMap(names -> ask(admin.describeTopics(names).allTopicNames()))
-        .map(
-            topics -> {
-              topics.forEach(
-                  (topic, description) ->
-                      description
-                          .partitions()
-                          .forEach(
-                              info ->
-                                  found.put(new TopicPartition(topic, info.partition()), info)));
-              return found;
-            });
+        .map(topics -> {
+          topics.forEach((topic, description) ->
+              description
+                  .partitions()
+                  .forEach(info -> found.put(new TopicPartition(topic, info.partition()), info)));
+          return found;
+        });
   }
 
   /** An answer, or empty for one that may be there when asked again. */
@@ -172,12 +168,11 @@ public final class Topics {
     Map<TopicPartition, Optional<NewPartitionReassignment>> moves = new HashMap<>();
     targets.forEach((tp, to) -> moves.put(tp, Optional.of(new NewPartitionReassignment(to))));
     get("reassign partitions", admin.alterPartitionReassignments(moves).all());
-    targets.forEach(
-        (tp, to) ->
-            await(
-                tp + " to move to " + to,
-                List.of(tp),
-                info -> ids(info.replicas()).equals(to) && ids(info.isr()).containsAll(to)));
+    targets.forEach((tp, to) ->
+        await(
+            tp + " to move to " + to,
+            List.of(tp),
+            info -> ids(info.replicas()).equals(to) && ids(info.isr()).containsAll(to)));
   }
 
   /** Deletes the records of partitions before these offsets. */

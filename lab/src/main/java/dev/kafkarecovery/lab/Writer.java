@@ -136,12 +136,11 @@ public final class Writer {
   private void send(Producer<byte[], byte[]> producer, Map<TopicPartition, Integer> records)
       throws InterruptedException, ExecutionException {
     List<Future<RecordMetadata>> sent = new ArrayList<>();
-    records.forEach(
-        (partition, count) -> {
-          for (int n = 0; n < count; n++) {
-            sent.add(producer.send(record(partition, first + n)));
-          }
-        });
+    records.forEach((partition, count) -> {
+      for (int n = 0; n < count; n++) {
+        sent.add(producer.send(record(partition, first + n)));
+      }
+    });
     producer.flush();
     for (Future<RecordMetadata> acknowledged : sent) {
       acknowledged.get();

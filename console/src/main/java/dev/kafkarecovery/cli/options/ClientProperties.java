@@ -43,10 +43,9 @@ public final class ClientProperties {
     }
     SettingNames.CLIENT
         .joinedLines(properties)
-        .ifPresent(
-            mistake -> {
-              throw new UsageException("%s: in %s, %s".formatted(option, file, mistake));
-            });
+        .ifPresent(mistake -> {
+          throw new UsageException("%s: in %s, %s".formatted(option, file, mistake));
+        });
     allow("url", properties);
     allow("file", properties);
     return properties;

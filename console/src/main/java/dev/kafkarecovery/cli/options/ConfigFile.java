@@ -166,12 +166,11 @@ public final class ConfigFile implements IDefaultValueProvider {
     Map<String, String> contexts = byCluster("kube-context");
     String otherwise = values.getOrDefault("kube-context", "that is current");
     byCluster("kubernetes")
-        .forEach(
-            (name, place) ->
-                places.put(
-                    name,
-                    "Kubernetes %s, in the context %s"
-                        .formatted(place, contexts.getOrDefault(name, otherwise))));
+        .forEach((name, place) ->
+            places.put(
+                name,
+                "Kubernetes %s, in the context %s"
+                    .formatted(place, contexts.getOrDefault(name, otherwise))));
     return places;
   }
 

@@ -59,10 +59,9 @@ public record ConfiguredSources(
         new IncidentLog(Journals.store(journal, environment), stopped.differences().clusterId());
     return salvage
         .apply(log.clusterId())
-        .map(
-            root ->
-                new DifferencesOperation(
-                    log.journals(), disks, stopped, SalvageTarget.runFolder(root, log)));
+        .map(root ->
+            new DifferencesOperation(
+                log.journals(), disks, stopped, SalvageTarget.runFolder(root, log)));
   }
 
   @Override

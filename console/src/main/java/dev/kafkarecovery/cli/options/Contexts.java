@@ -43,11 +43,8 @@ public record Contexts(
     return new Contexts(
         Journals.store(journal, environment),
         id ->
-            refusal.or(
-                () ->
-                    config
-                        .readOnly(id)
-                        .map(key -> "This cluster is read-only (%s).".formatted(key))),
+            refusal.or(() ->
+                config.readOnly(id).map(key -> "This cluster is read-only (%s).".formatted(key))),
         log -> Optional.empty(),
         ExecutionSettings.DEFAULT);
   }

@@ -99,12 +99,11 @@ public final class HostOptions {
     List<SourceAddresses> saved =
         Stream.of(SourceAddresses.Kind.values())
             .filter(kind -> !kind.gauges())
-            .flatMap(
-                kind ->
-                    config
-                        .byId(clusterId, kind.setting())
-                        .map(text -> new SourceAddresses(kind, text))
-                        .stream())
+            .flatMap(kind ->
+                config
+                    .byId(clusterId, kind.setting())
+                    .map(text -> new SourceAddresses(kind, text))
+                    .stream())
             .toList();
     for (SourceAddresses source : saved) {
       use(source);
@@ -258,13 +257,11 @@ public final class HostOptions {
               values.stream()
                   .flatMap(
                       value -> Stream.of(value.split((files ? "[,;]" : ";") + "\\s*(?=\\d+=)", -1)))
-                  .map(
-                      entry ->
-                          files
-                              ? entry.replaceFirst(
-                                  "^(\\d+=)~/",
-                                  "$1" + Matcher.quoteReplacement(Words.withHome("~/")))
-                              : entry)
+                  .map(entry ->
+                      files
+                          ? entry.replaceFirst(
+                              "^(\\d+=)~/", "$1" + Matcher.quoteReplacement(Words.withHome("~/")))
+                          : entry)
                   .toList());
       if (!files) {
         Stream.concat(parsed.named().values().stream(), parsed.others().stream())

@@ -108,13 +108,12 @@ public final class Journals {
   public static List<String> leftUndone(
       Advice advice, @Nullable Path asked, ConnectionOptions connection) {
     return advice.changedOrders().stream()
-        .map(
-            run ->
-                OrderText.leftChanged(
-                    run.journal().equals(asked),
-                    run.orders().size(),
-                    connection.asTyped(),
-                    run.journal()))
+        .map(run ->
+            OrderText.leftChanged(
+                run.journal().equals(asked),
+                run.orders().size(),
+                connection.asTyped(),
+                run.journal()))
         .toList();
   }
 
@@ -131,9 +130,8 @@ public final class Journals {
       boolean applied) {
     List<Declarations.Lost> lost =
         history.declarations(now).holding(now, nodes).stream()
-            .filter(
-                declared ->
-                    !given.contains(declared.broker()) && now.broker(declared.broker()).isPresent())
+            .filter(declared ->
+                !given.contains(declared.broker()) && now.broker(declared.broker()).isPresent())
             .toList();
     return lost.isEmpty()
         ? Optional.empty()

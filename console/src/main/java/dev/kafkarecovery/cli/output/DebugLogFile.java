@@ -140,11 +140,10 @@ public final class DebugLogFile implements AutoCloseable {
       kafka.setLevel(Level.WARN);
     }
     kafka.addAppender(appender);
-    Thread.setDefaultUncaughtExceptionHandler(
-        (thread, failure) -> {
-          DebugLog.failure("the thread", failure);
-          failure.printStackTrace(System.err);
-        });
+    Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
+      DebugLog.failure("the thread", failure);
+      failure.printStackTrace(System.err);
+    });
   }
 
   private static String printable(String entry) {

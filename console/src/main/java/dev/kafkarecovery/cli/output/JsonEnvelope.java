@@ -276,10 +276,9 @@ public final class JsonEnvelope {
   private static boolean allSearched(Advice known) {
     return known
             .findings()
-            .filter(
-                found ->
-                    !ElectionCheck.unsearched(found)
-                        || found.incident().allOutagesSeen(found.health().partitions().values()))
+            .filter(found ->
+                !ElectionCheck.unsearched(found)
+                    || found.incident().allOutagesSeen(found.health().partitions().values()))
             .isPresent()
         && known.partitions().decisions().values().stream().noneMatch(Decision::risksRemote);
   }

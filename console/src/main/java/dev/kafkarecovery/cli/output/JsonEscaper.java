@@ -20,16 +20,15 @@ final class JsonEscaper extends Writer {
     StringBuilder escaped = new StringBuilder(length);
     new String(json, offset, length)
         .codePoints()
-        .forEach(
-            point -> {
-              if (point == '\n' || (Sanitizer.harmless(point) && (point <= '~' || !ascii))) {
-                escaped.appendCodePoint(point);
-              } else {
-                for (char half : Character.toChars(point)) {
-                  escaped.append("\\u%04x".formatted((int) half));
-                }
-              }
-            });
+        .forEach(point -> {
+          if (point == '\n' || (Sanitizer.harmless(point) && (point <= '~' || !ascii))) {
+            escaped.appendCodePoint(point);
+          } else {
+            for (char half : Character.toChars(point)) {
+              escaped.append("\\u%04x".formatted((int) half));
+            }
+          }
+        });
     out.print(escaped);
   }
 

@@ -41,9 +41,8 @@ public record RestoreResult(
         new TreeMap<>(ended ? Map.of() : proposal.blockers());
     blockers.putAll(progress.blockers());
     List<Blocked> blocked = new ArrayList<>();
-    blockers.forEach(
-        (id, why) ->
-            blocked.add(new Blocked(id.topic(), id.partition(), why.cause(), why.detail())));
+    blockers.forEach((id, why) ->
+        blocked.add(new Blocked(id.topic(), id.partition(), why.cause(), why.detail())));
     return new RestoreResult(
         dryRun,
         ended && progress.complete(),

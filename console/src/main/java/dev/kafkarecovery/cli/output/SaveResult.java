@@ -63,15 +63,14 @@ public final class SaveResult {
 
   /** Hands the result of a save that ends with this status to the JSON document. */
   public void finish(int status) {
-    output.document(
-        () ->
-            new Document(
-                directory.toAbsolutePath().toString(),
-                dryRun,
-                status == ExitStatus.FINE,
-                dryRun ? Optional.empty() : contents(),
-                volumes,
-                List.copyOf(problems)));
+    output.document(() ->
+        new Document(
+            directory.toAbsolutePath().toString(),
+            dryRun,
+            status == ExitStatus.FINE,
+            dryRun ? Optional.empty() : contents(),
+            volumes,
+            List.copyOf(problems)));
   }
 
   private Optional<Contents> contents() {

@@ -147,12 +147,11 @@ public final class CommandAdvice {
       disks
           .listing()
           .localDirectories()
-          .forEach(
-              (directory, broker) -> {
-                if (remembered.opened().contains(broker)) {
-                  output.error(JournalText.diskResumed(broker, directory));
-                }
-              });
+          .forEach((directory, broker) -> {
+            if (remembered.opened().contains(broker)) {
+              output.error(JournalText.diskResumed(broker, directory));
+            }
+          });
     }
     return context;
   }
@@ -227,23 +226,21 @@ public final class CommandAdvice {
     Map<String, Integer> leftOut = new HashMap<>(disks.listing().localDirectories());
     leftOut
         .values()
-        .removeIf(
-            id ->
-                needsQuorum
-                    || last.cluster()
-                        .flatMap(seen -> seen.broker(id))
-                        .filter(Broker::serving)
-                        .isEmpty());
+        .removeIf(id ->
+            needsQuorum
+                || last.cluster()
+                    .flatMap(seen -> seen.broker(id))
+                    .filter(Broker::serving)
+                    .isEmpty());
     // The journal keeps an old copy until the right directories are named, which then replace it.
     disks
         .listing()
         .localDirectories()
-        .forEach(
-            (directory, id) -> {
-              if (journalsDisks && disks.oldCopy(id).isPresent()) {
-                leftOut.put(directory, id);
-              }
-            });
+        .forEach((directory, id) -> {
+          if (journalsDisks && disks.oldCopy(id).isPresent()) {
+            leftOut.put(directory, id);
+          }
+        });
     connection.leaveOut(leftOut.keySet());
     if (last.cluster().isPresent()) {
       connection.stillStopped(last.nodes().keySet());

@@ -71,12 +71,11 @@ public final class ElectionOutput {
     runner = new OperationRunner(environment, output, options);
     environment
         .stop()
-        .finalOutput(
-            (reason, status) -> {
-              printResults();
-              report.problem("cluster", reason);
-              output.document(() -> report.document(status));
-            });
+        .finalOutput((reason, status) -> {
+          printResults();
+          report.problem("cluster", reason);
+          output.document(() -> report.document(status));
+        });
   }
 
   /** The operator has a plan, so the next step offers no command that chooses the leaders again. */
@@ -293,10 +292,9 @@ public final class ElectionOutput {
         environment.stop().requested() ? Optional.empty() : Optional.of(sources.tryToReadAll());
     context
         .report()
-        .ifPresent(
-            incident ->
-                output.lines(
-                    Journals.writeReport(context.log(), incident, connection, output).result()));
+        .ifPresent(incident ->
+            output.lines(
+                Journals.writeReport(context.log(), incident, connection, output).result()));
     if (advice.isEmpty()) {
       return;
     }

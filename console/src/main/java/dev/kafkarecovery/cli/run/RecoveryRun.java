@@ -156,9 +156,8 @@ public final class RecoveryRun {
     ClusterSnapshot saved =
         opened
             .cluster()
-            .only(
-                partition ->
-                    targets.listed().map(ids -> ids.contains(partition.id())).orElse(true));
+            .only(partition ->
+                targets.listed().map(ids -> ids.contains(partition.id())).orElse(true));
     CommandAdvice sources = sources(BrokerDisks.none());
     sources.collector().take(opened);
     Advice advice = sources.advice();
@@ -371,9 +370,8 @@ public final class RecoveryRun {
     if (request.snapshotFile().isEmpty()
         && !connection.hasProgressSource()
         && snapshot.brokers().stream()
-            .anyMatch(
-                broker ->
-                    broker.needsProgressSource(Optional.empty()) && !lost.contains(broker.id()))) {
+            .anyMatch(broker ->
+                broker.needsProgressSource(Optional.empty()) && !lost.contains(broker.id()))) {
       output.line(LogRecoveryText.NEEDS_SOURCE);
     }
     if (request.logRecoveryTable()) {
@@ -435,10 +433,9 @@ public final class RecoveryRun {
       Predicate<PlannedElection> within =
           election ->
               options.maxLoss().stream()
-                  .allMatch(
-                      limit ->
-                          election.losesAtMost(
-                              limit, Objects.requireNonNull(states.get(election.id())), copied));
+                  .allMatch(limit ->
+                      election.losesAtMost(
+                          limit, Objects.requireNonNull(states.get(election.id())), copied));
       elections.leaveOut(plan.elections().stream().filter(within.negate()).toList());
       return Optional.of(
           plan.with(plan.elections().stream().filter(within).toList())

@@ -212,11 +212,10 @@ public final class RepairRunner {
       // What a second signal would print.
       changes =
           changes.stream()
-              .map(
-                  result ->
-                      result.status() == RepairResult.Status.PLANNED
-                          ? result.as(RepairResult.Status.UNVERIFIED, "see the journal")
-                          : result)
+              .map(result ->
+                  result.status() == RepairResult.Status.PLANNED
+                      ? result.as(RepairResult.Status.UNVERIFIED, "see the journal")
+                      : result)
               .toList();
     }
 
@@ -262,12 +261,10 @@ public final class RepairRunner {
     RecoveryContext context =
         change
             .contexts(environment, journal)
-            .savingTo(
-                log ->
-                    salvage.map(
-                        directory ->
-                            new SalvageTarget(
-                                directory, /* folderPerRun= */ true, /* bestEffort= */ false)))
+            .savingTo(log ->
+                salvage.map(directory ->
+                    new SalvageTarget(
+                        directory, /* folderPerRun= */ true, /* bestEffort= */ false)))
             .identify(cluster);
     clusterId = context.log().clusterId();
     if (context.readOnly().isPresent()) {
@@ -279,11 +276,10 @@ public final class RepairRunner {
         .journals()
         .missing()
         .map(JournalText::missing)
-        .ifPresent(
-            notice -> {
-              warnings.add(notice);
-              output.error(notice);
-            });
+        .ifPresent(notice -> {
+          warnings.add(notice);
+          output.error(notice);
+        });
     return context;
   }
 
@@ -316,11 +312,10 @@ public final class RepairRunner {
     Output output = new Output(environment, format);
     environment
         .stop()
-        .finalOutput(
-            (reason, status) -> {
-              warnings.add(reason);
-              output.document(() -> document(status, output.environment()));
-            });
+        .finalOutput((reason, status) -> {
+          warnings.add(reason);
+          output.document(() -> document(status, output.environment()));
+        });
     return output;
   }
 
@@ -340,9 +335,8 @@ public final class RepairRunner {
         dryRun(),
         checked.map(advice -> status(advice, environment).applicationsWork()),
         checked.map(advice -> status(advice, environment) == Advice.Status.DONE),
-        checked.map(
-            advice ->
-                new FindingsOutput(advice, options, connection.kafkaTools()).rows(environment)),
+        checked.map(advice ->
+            new FindingsOutput(advice, options, connection.kafkaTools()).rows(environment)),
         checked.map(advice -> FindingsOutput.stopped(advice, environment)),
         changes,
         environment.withNames(warnings));

@@ -131,11 +131,10 @@ public final class ReplicaOrderRun {
 
   private int finish(OrdersV1 versionOne, List<OrderResult> results, boolean sent) {
     int exit = runner.status();
-    output.document(
-        () ->
-            options.jsonVersion().isOne()
-                ? versionOne.document(results, sent, exit)
-                : report.document(exit));
+    output.document(() ->
+        options.jsonVersion().isOne()
+            ? versionOne.document(results, sent, exit)
+            : report.document(exit));
     return exit;
   }
 }

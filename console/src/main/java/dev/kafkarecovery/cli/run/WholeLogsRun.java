@@ -70,10 +70,9 @@ public record WholeLogsRun(
             this::journal,
             environment.stop()::requested);
     result.logs().forEach(log -> topics.remove(log.id().topic()));
-    topics.forEach(
-        topic ->
-            outcome.problem(
-                "No log of '%s' on these disks has records that can be saved.".formatted(topic)));
+    topics.forEach(topic ->
+        outcome.problem(
+            "No log of '%s' on these disks has records that can be saved.".formatted(topic)));
     for (String folder : result.refused()) {
       outcome.problem(
           "Not saved: %s. Copy that folder yourself, before the broker starts.".formatted(folder));

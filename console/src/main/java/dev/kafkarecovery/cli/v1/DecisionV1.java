@@ -165,10 +165,9 @@ record DecisionV1(Decision decision, Map<Integer, BrokerRecovery> recovery, Logs
                 .flatMap(one -> logs.extent(state.id(), one)),
             "the log of the new leader is unknown");
     Observed<Long> cut =
-        leader.flatMap(
-            one ->
-                FieldsV1.known(
-                    logs.cut(state, one, follower), "the logs diverge at an unknown offset"));
+        leader.flatMap(one ->
+            FieldsV1.known(
+                logs.cut(state, one, follower), "the logs diverge at an unknown offset"));
     Observed<Content> tail =
         cut.flatMap(offset -> logs.tail(state.id(), follower.broker(), offset));
     fields
@@ -176,12 +175,9 @@ record DecisionV1(Decision decision, Map<Integer, BrokerRecovery> recovery, Logs
         .observed("cutOffsets", cut.map(offset -> follower.end() - offset))
         .observed(
             "divergent",
-            leader.flatMap(
-                one ->
-                    cut.map(
-                        offset ->
-                            offset < Math.min(follower.end(), one.end())
-                                && follower.end() > one.start())))
+            leader.flatMap(one ->
+                cut.map(offset ->
+                    offset < Math.min(follower.end(), one.end()) && follower.end() > one.start())))
         .observed("cutFirstTimestampMs", tail.flatMap(Content::firstTimestampMs))
         .observed("cutRecords", tail.flatMap(Content::records))
         .observed("cutBytes", tail.flatMap(Content::bytes))

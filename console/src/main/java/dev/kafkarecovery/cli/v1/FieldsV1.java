@@ -44,11 +44,10 @@ final class FieldsV1 {
     put(key, value.asOptional());
     value
         .why()
-        .ifPresent(
-            why ->
-                put(
-                    key + "Unknown",
-                    why.detail().isEmpty() ? DecisionText.unknown(why) : why.detail()));
+        .ifPresent(why ->
+            put(
+                key + "Unknown",
+                why.detail().isEmpty() ? DecisionText.unknown(why) : why.detail()));
     return this;
   }
 

@@ -57,11 +57,10 @@ final class LogsV1 {
     Observed<ReplicaLog> log = replica.log();
     // The start and high watermark of a log that only the add-on reports are assumed.
     Observed<ReplicaLog> measured =
-        log.flatMap(
-            one ->
-                FieldsV1.known(
-                    Optional.of(one).filter(any -> replica.readable()),
-                    "the add-on does not report it"));
+        log.flatMap(one ->
+            FieldsV1.known(
+                Optional.of(one).filter(any -> replica.readable()),
+                "the add-on does not report it"));
     Observed<Replica.Storage> storage =
         FieldsV1.known(replica.storage(), "the broker did not report it");
     return new Log(
@@ -81,17 +80,15 @@ final class LogsV1 {
   Optional<Extent> extent(TopicPartition id, Replica replica) {
     Log log = log(id, replica);
     return log.end()
-        .flatMap(
-            end ->
-                log.lastEpoch()
-                    .map(
-                        epoch ->
-                            new Extent(
-                                replica.broker(),
-                                log.start().asOptional().orElse(0L),
-                                end,
-                                epoch,
-                                log.highWatermark().asOptional().orElse(0L))))
+        .flatMap(end ->
+            log.lastEpoch()
+                .map(epoch ->
+                    new Extent(
+                        replica.broker(),
+                        log.start().asOptional().orElse(0L),
+                        end,
+                        epoch,
+                        log.highWatermark().asOptional().orElse(0L))))
         .asOptional();
   }
 

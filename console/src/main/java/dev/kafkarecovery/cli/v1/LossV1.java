@@ -45,11 +45,9 @@ final class LossV1 {
       }
     }
     others.sort(Comparator.comparingInt(Extent::broker));
-    elected.ifPresent(
-        leader ->
-            others.forEach(
-                log ->
-                    logs.cut(state, leader, log).ifPresent(from -> cuts.add(new Cut(log, from)))));
+    elected.ifPresent(leader ->
+        others.forEach(
+            log -> logs.cut(state, leader, log).ifPresent(from -> cuts.add(new Cut(log, from)))));
   }
 
   /**

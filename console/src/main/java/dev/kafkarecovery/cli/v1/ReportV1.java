@@ -205,11 +205,10 @@ public final class ReportV1 {
             "heldBack",
             decisions.stream()
                 .filter(one -> heldBack.contains(one.id()))
-                .map(
-                    one ->
-                        FieldsV1.of(one.id())
-                            .put("brokers", one.brokers())
-                            .observed("timeLeftMs", one.timeLeft().map(Duration::toMillis)))
+                .map(one ->
+                    FieldsV1.of(one.id())
+                        .put("brokers", one.brokers())
+                        .observed("timeLeftMs", one.timeLeft().map(Duration::toMillis)))
                 .toList())
         .put("planFile", planFile)
         .put("results", results())

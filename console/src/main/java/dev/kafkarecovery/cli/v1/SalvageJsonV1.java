@@ -57,12 +57,11 @@ public final class SalvageJsonV1 {
       fields.put(
           "headers",
           record.headers().stream()
-              .map(
-                  header ->
-                      put(
-                          new FieldsV1().put("key", header.key()),
-                          "value",
-                          SalvageText.text(header.value())))
+              .map(header ->
+                  put(
+                      new FieldsV1().put("key", header.key()),
+                      "value",
+                      SalvageText.text(header.value())))
               .toList());
     }
     return record.truncated() ? fields : fields.put("belowCut", true);

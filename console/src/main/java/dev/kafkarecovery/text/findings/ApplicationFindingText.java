@@ -127,9 +127,8 @@ public final class ApplicationFindingText {
         "What these applications write now rests on an incomplete log, and older records cannot be put before it."
             + CORRECTION,
         finding.evidence().stream()
-            .map(
-                recognition ->
-                    "%s: %s.".formatted(ApplicationText.guess(recognition), stop(recognition)))
+            .map(recognition ->
+                "%s: %s.".formatted(ApplicationText.guess(recognition), stop(recognition)))
             .toList());
   }
 

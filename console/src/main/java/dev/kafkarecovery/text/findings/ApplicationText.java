@@ -96,19 +96,17 @@ public final class ApplicationText {
     return proposal.recognized().stream()
         .filter(guess -> guess.kind().policy() == TopicKind.Policy.WITHHOLD)
         .filter(guess -> written.contains(guess.topic()))
-        .map(
-            guess ->
-                "%s holds an application's state, and gets old records. %s"
-                    .formatted(guess.topic(), risk(guess.kind())))
+        .map(guess ->
+            "%s holds an application's state, and gets old records. %s"
+                .formatted(guess.topic(), risk(guess.kind())))
         .toList();
   }
 
   private static boolean outOfOrder(RestoreProposal proposal, String topic) {
     return proposal.partitions().stream()
-        .anyMatch(
-            partition ->
-                partition.task().target().topic().equals(topic)
-                    && partition.skipped().containsKey(RecordStatus.OUT_OF_ORDER));
+        .anyMatch(partition ->
+            partition.task().target().topic().equals(topic)
+                && partition.skipped().containsKey(RecordStatus.OUT_OF_ORDER));
   }
 
   private static String risk(TopicKind kind) {

@@ -174,10 +174,9 @@ final class BrokerFindingText {
         VoterText.beforeRestart(
             all,
             finding.evidence().stream()
-                .filter(
-                    coordinator ->
-                        coordinator.fault() == CoordinatorFault.NOT_LOADED
-                            && coordinator.batch().isEmpty())
+                .filter(coordinator ->
+                    coordinator.fault() == CoordinatorFault.NOT_LOADED
+                        && coordinator.batch().isEmpty())
                 .map(coordinator -> coordinator.partition().leader())
                 .toList());
     return new Description(

@@ -265,11 +265,10 @@ final class ElectionFindingText {
     }
     flawed
         .entrySet()
-        .removeIf(
-            entry ->
-                !entry
-                    .getValue()
-                    .containsAll(all.health().partition(entry.getKey()).orElseThrow().isr()));
+        .removeIf(entry ->
+            !entry
+                .getValue()
+                .containsAll(all.health().partition(entry.getKey()).orElseThrow().isr()));
     if (flawed.isEmpty()) {
       return "";
     }

@@ -79,9 +79,8 @@ public final class GroupFindingText {
     List<Rewind> rewinds = finding.evidence();
     boolean mayGoBack =
         rewinds.stream()
-            .anyMatch(
-                rewind ->
-                    rewind.active() && rewind.commit().epoch().isPresent() && !rewind.staleEpoch());
+            .anyMatch(rewind ->
+                rewind.active() && rewind.commit().epoch().isPresent() && !rewind.staleEpoch());
     return new Description(
         (mayGoBack ? "may skip " : "will skip ") + Words.count(distance(rewinds), "offset"),
         "These commits belong to truncated records, so new records at those offsets would be skipped. Rewind before the consumers restart."

@@ -221,14 +221,13 @@ public final class ReplicaFindingText {
           .add("" + partition.id().partition());
     }
     List<String> lines = causes(stalled, all);
-    topics.forEach(
-        (topic, numbers) ->
-            lines.add(
-                "%s: %s %s"
-                    .formatted(
-                        topic,
-                        numbers.size() == 1 ? "partition" : "partitions",
-                        Words.few(numbers, 8))));
+    topics.forEach((topic, numbers) ->
+        lines.add(
+            "%s: %s %s"
+                .formatted(
+                    topic,
+                    numbers.size() == 1 ? "partition" : "partitions",
+                    Words.few(numbers, 8))));
     return lines;
   }
 

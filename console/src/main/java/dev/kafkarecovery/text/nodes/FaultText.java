@@ -34,14 +34,13 @@ public final class FaultText {
     error
         .asOptional()
         .flatMap(line -> line)
-        .ifPresent(
-            line ->
-                own.add(
-                    "Broker %d logged: %s%s"
-                        .formatted(
-                            broker,
-                            line.text(),
-                            line.cause().map(cause -> " Cause: " + cause.explained()).orElse(""))));
+        .ifPresent(line ->
+            own.add(
+                "Broker %d logged: %s%s"
+                    .formatted(
+                        broker,
+                        line.text(),
+                        line.cause().map(cause -> " Cause: " + cause.explained()).orElse(""))));
     if (error.isUnknown(Observed.Reason.NOT_REQUESTED)) {
       own.add(
           "The log of broker %1$d was not read, and may show the cause: add --broker-log %1$d=FILE or --broker-shell"

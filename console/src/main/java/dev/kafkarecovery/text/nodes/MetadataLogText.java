@@ -55,9 +55,8 @@ public final class MetadataLogText {
         "Do not copy it by hand: it may lack topics that the brokers have, and this ranking does not tell whether a node is safe to start. %s checks both."
             .formatted(Verb.QUORUM.command()));
     new TreeMap<>(newest.voterDirectories())
-        .forEach(
-            (id, directory) ->
-                lines.add("Dynamic quorum: voter %d has directory.id=%s".formatted(id, directory)));
+        .forEach((id, directory) ->
+            lines.add("Dynamic quorum: voter %d has directory.id=%s".formatted(id, directory)));
     return lines;
   }
 

@@ -59,12 +59,11 @@ public final class MissingEvidenceText {
     }
     if (snapshot.bootstrapOnly()) {
       snapshot.brokers().stream()
-          .flatMap(
-              broker ->
-                  broker
-                      .unreachable()
-                      .map(why -> "Broker %d: %s.".formatted(broker.id(), why.detail()))
-                      .stream())
+          .flatMap(broker ->
+              broker
+                  .unreachable()
+                  .map(why -> "Broker %d: %s.".formatted(broker.id(), why.detail()))
+                  .stream())
           .limit(complete ? Integer.MAX_VALUE : 1)
           .forEach(lines::add);
     } else if (snapshot.quorum().isEmpty()) {

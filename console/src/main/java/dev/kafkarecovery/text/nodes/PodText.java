@@ -77,11 +77,9 @@ public final class PodText {
     }
     history
         .lastExit()
-        .ifPresent(
-            status ->
-                clauses.add(
-                    "its last run ended with status %d (%s)"
-                        .formatted(status, history.lastReason())));
+        .ifPresent(status ->
+            clauses.add(
+                "its last run ended with status %d (%s)".formatted(status, history.lastReason())));
     return "Its pod %s %s.".formatted(pod.name(), String.join("; ", clauses));
   }
 

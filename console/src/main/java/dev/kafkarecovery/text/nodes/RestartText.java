@@ -47,14 +47,13 @@ public final class RestartText {
     findings
         .offline()
         .restarts()
-        .forEach(
-            (broker, verdict) -> {
-              if (brokers.contains(broker)) {
-                sentences.add(
-                    sentence(broker, verdict)
-                        + (verdict.startable() ? aloneInSync(findings, broker) : damage(verdict)));
-              }
-            });
+        .forEach((broker, verdict) -> {
+          if (brokers.contains(broker)) {
+            sentences.add(
+                sentence(broker, verdict)
+                    + (verdict.startable() ? aloneInSync(findings, broker) : damage(verdict)));
+          }
+        });
     return sentences;
   }
 
@@ -86,9 +85,8 @@ public final class RestartText {
   private static String damage(StartVerdict verdict) {
     return verdict
         .risk(StartRisk.Kind.UNUSUAL_LOG)
-        .map(
-            risk ->
-                " Found in %s: %s.".formatted(Words.partitions(risk.partitions()), risk.detail()))
+        .map(risk ->
+            " Found in %s: %s.".formatted(Words.partitions(risk.partitions()), risk.detail()))
         .orElse("");
   }
 

@@ -45,18 +45,15 @@ public final class BalanceText {
     Map<String, Long> begun = new TreeMap<>();
     balances.stream()
         .flatMap(balance -> balance.untracked().stream())
-        .forEach(
-            untracked ->
-                untracked
-                    .directory()
-                    .ifPresent(
-                        directory ->
-                            begun.merge(directory, untracked.offsets().orElse(0), Long::sum)));
+        .forEach(untracked ->
+            untracked
+                .directory()
+                .ifPresent(
+                    directory -> begun.merge(directory, untracked.offsets().orElse(0), Long::sum)));
     return begun.entrySet().stream()
-        .map(
-            entry ->
-                "Before the election, %s were to be saved in %s."
-                    .formatted(Words.count(entry.getValue(), "offset"), entry.getKey()))
+        .map(entry ->
+            "Before the election, %s were to be saved in %s."
+                .formatted(Words.count(entry.getValue(), "offset"), entry.getKey()))
         .toList();
   }
 

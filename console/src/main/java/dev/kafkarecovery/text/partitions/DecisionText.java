@@ -354,11 +354,10 @@ public final class DecisionText {
               .formatted(
                   Words.capital(Words.brokers(unread)),
                   LostWrites.of(decision.partition(), decision.leader().orElseThrow(), loss)
-                      .map(
-                          writes ->
-                              ": writes after "
-                                  + Words.moment(writes.after())
-                                  + ImpactText.orEarlier(writes))
+                      .map(writes ->
+                          ": writes after "
+                              + Words.moment(writes.after())
+                              + ImpactText.orEarlier(writes))
                       .orElse("")));
     }
     if (withCounts && loss.none()) {

@@ -114,11 +114,10 @@ public final class ExternalElectionText {
     for (ExternalElection election : changes) {
       election
           .newest()
-          .ifPresent(
-              tail ->
-                  tails.add(
-                      "%s %d-%d of broker %d"
-                          .formatted(election.id(), tail.from(), tail.to() - 1, tail.broker())));
+          .ifPresent(tail ->
+              tails.add(
+                  "%s %d-%d of broker %d"
+                      .formatted(election.id(), tail.from(), tail.to() - 1, tail.broker())));
     }
     if (tails.isEmpty()) {
       return Optional.empty();

@@ -114,9 +114,8 @@ public final class ImpactText {
 
   public static List<String> groups(Map<String, Long> offsetsAhead) {
     return offsetsAhead.entrySet().stream()
-        .map(
-            group ->
-                "%s (by %s)".formatted(group.getKey(), Words.count(group.getValue(), "offset")))
+        .map(group ->
+            "%s (by %s)".formatted(group.getKey(), Words.count(group.getValue(), "offset")))
         .toList();
   }
 

@@ -157,14 +157,12 @@ public final class JournalText {
       }
     }
     List<String> sentences = new ArrayList<>();
-    swaps.forEach(
-        (swap, ids) -> {
-          String differ = differ(ids.size(), source(swap.earlier().source()));
-          sentences.add(
-              "%s, broker %d instead of %d: %s."
-                  .formatted(
-                      differ, swap.leader(), swap.earlier().leader(), Words.partitions(ids)));
-        });
+    swaps.forEach((swap, ids) -> {
+      String differ = differ(ids.size(), source(swap.earlier().source()));
+      sentences.add(
+          "%s, broker %d instead of %d: %s."
+              .formatted(differ, swap.leader(), swap.earlier().leader(), Words.partitions(ids)));
+    });
     return List.copyOf(sentences);
   }
 

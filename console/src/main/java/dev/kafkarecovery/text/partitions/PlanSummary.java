@@ -50,9 +50,8 @@ public final class PlanSummary {
   public Optional<String> abandoned() {
     List<String> partitions =
         elections.stream()
-            .filter(
-                election ->
-                    election.basis().filter(seen -> seen.loss().abandoned() > 0).isPresent())
+            .filter(election ->
+                election.basis().filter(seen -> seen.loss().abandoned() > 0).isPresent())
             .map(election -> election.id().toString())
             .toList();
     return partitions.isEmpty()

@@ -110,11 +110,10 @@ public final class ReplicaText {
   private static String lastRecord(Replica replica, Instant now) {
     return replica
         .latestLog()
-        .map(
-            log ->
-                log.lastTimestampMs().isPresent()
-                    ? Words.time(Instant.ofEpochMilli(log.lastTimestampMs().getAsLong()), now)
-                    : log.empty() ? "none" : Words.UNKNOWN)
+        .map(log ->
+            log.lastTimestampMs().isPresent()
+                ? Words.time(Instant.ofEpochMilli(log.lastTimestampMs().getAsLong()), now)
+                : log.empty() ? "none" : Words.UNKNOWN)
         .orElse(Words.UNKNOWN);
   }
 

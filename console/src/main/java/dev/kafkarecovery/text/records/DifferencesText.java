@@ -74,10 +74,9 @@ public final class DifferencesText {
     List<String> sentences = new ArrayList<>();
     result
         .failed()
-        .forEach(
-            (log, why) ->
-                sentences.add(
-                    "Not saved: %s on broker %d: %s.".formatted(log.id(), log.broker(), why)));
+        .forEach((log, why) ->
+            sentences.add(
+                "Not saved: %s on broker %d: %s.".formatted(log.id(), log.broker(), why)));
     return sentences;
   }
 

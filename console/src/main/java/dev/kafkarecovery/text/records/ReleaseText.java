@@ -79,11 +79,10 @@ public final class ReleaseText {
     List<String> lines = new ArrayList<>();
     result
         .holes()
-        .forEach(
-            (id, holes) ->
-                lines.add(
-                    "%s: its leader has %s. A save copies the disk's log from there on."
-                        .formatted(id, Words.few(holes.stream().map(HistoryText::hole).toList()))));
+        .forEach((id, holes) ->
+            lines.add(
+                "%s: its leader has %s. A save copies the disk's log from there on."
+                    .formatted(id, Words.few(holes.stream().map(HistoryText::hole).toList()))));
     return lines;
   }
 
@@ -93,11 +92,9 @@ public final class ReleaseText {
         .failed()
         .forEach((id, why) -> byReason.computeIfAbsent(why, any -> new ArrayList<>()).add(id));
     List<String> lines = new ArrayList<>();
-    byReason.forEach(
-        (why, ids) ->
-            lines.add(
-                "Not verified, so keep the volumes: %s (%s)."
-                    .formatted(Words.partitions(ids), why)));
+    byReason.forEach((why, ids) ->
+        lines.add(
+            "Not verified, so keep the volumes: %s (%s).".formatted(Words.partitions(ids), why)));
     return lines;
   }
 
@@ -120,14 +117,11 @@ public final class ReleaseText {
     List<String> lines = new ArrayList<>();
     result
         .sharedGaps()
-        .forEach(
-            (id, gaps) ->
-                lines.add(
-                    "%s: its leader and the disks all have %s%s. Unless the topic was once compacted, those records are lost, or only on another replica: look at its other copies before you replace one."
-                        .formatted(
-                            id,
-                            HistoryText.hole(gaps.get(0)),
-                            gaps.size() > 1 ? ", and more" : "")));
+        .forEach((id, gaps) ->
+            lines.add(
+                "%s: its leader and the disks all have %s%s. Unless the topic was once compacted, those records are lost, or only on another replica: look at its other copies before you replace one."
+                    .formatted(
+                        id, HistoryText.hole(gaps.get(0)), gaps.size() > 1 ? ", and more" : "")));
     if (!result.earlier().isEmpty()) {
       lines.add(
           "Not read again, since an earlier run has verified the same leaders: %s."

@@ -111,12 +111,11 @@ public final class RestoreText {
     List<String> overfull =
         proposal.partitions().stream()
             .filter(partition -> partition.againstRetention().isPresent())
-            .map(
-                partition ->
-                    "%s (up to %s)"
-                        .formatted(
-                            partition.task().target(),
-                            Words.size(partition.againstRetention().getAsLong())))
+            .map(partition ->
+                "%s (up to %s)"
+                    .formatted(
+                        partition.task().target(),
+                        Words.size(partition.againstRetention().getAsLong())))
             .toList();
     if (!overfull.isEmpty()) {
       lines.add(
@@ -179,30 +178,26 @@ public final class RestoreText {
   public static List<String> blockers(
       Map<TopicPartition, RestoreBlocker> blockers, Function<Cause, String> advice) {
     Map<Cause, Map<String, List<String>>> grouped = new EnumMap<>(Cause.class);
-    blockers.forEach(
-        (id, blocker) ->
-            grouped
-                .computeIfAbsent(blocker.cause(), any -> new LinkedHashMap<>())
-                .computeIfAbsent(blocker.detail(), any -> new ArrayList<>())
-                .add(id.toString()));
+    blockers.forEach((id, blocker) ->
+        grouped
+            .computeIfAbsent(blocker.cause(), any -> new LinkedHashMap<>())
+            .computeIfAbsent(blocker.detail(), any -> new ArrayList<>())
+            .add(id.toString()));
     List<String> lines = new ArrayList<>();
-    grouped.forEach(
-        (cause, details) -> {
-          details.entrySet().stream()
-              .limit(BLOCKERS_SHOWN)
-              .forEach(
-                  entry ->
-                      lines.add("%s: %s.".formatted(Words.few(entry.getValue()), entry.getKey())));
-          if (details.size() > BLOCKERS_SHOWN) {
-            lines.add(
-                "... and %s more like these."
-                    .formatted(Words.number(details.size() - BLOCKERS_SHOWN)));
-          }
-          String next = advice.apply(cause);
-          if (!next.isEmpty()) {
-            lines.add("  " + next);
-          }
-        });
+    grouped.forEach((cause, details) -> {
+      details.entrySet().stream()
+          .limit(BLOCKERS_SHOWN)
+          .forEach(
+              entry -> lines.add("%s: %s.".formatted(Words.few(entry.getValue()), entry.getKey())));
+      if (details.size() > BLOCKERS_SHOWN) {
+        lines.add(
+            "... and %s more like these.".formatted(Words.number(details.size() - BLOCKERS_SHOWN)));
+      }
+      String next = advice.apply(cause);
+      if (!next.isEmpty()) {
+        lines.add("  " + next);
+      }
+    });
     return lines;
   }
 

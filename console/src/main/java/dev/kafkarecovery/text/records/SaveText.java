@@ -109,11 +109,10 @@ public final class SaveText {
     List<String> lines = new ArrayList<>();
     proposal
         .unlisted()
-        .forEach(
-            (broker, why) ->
-                lines.add(
-                    "Broker %d may have more directories than are collected: %s."
-                        .formatted(broker, why)));
+        .forEach((broker, why) ->
+            lines.add(
+                "Broker %d may have more directories than are collected: %s."
+                    .formatted(broker, why)));
     return lines;
   }
 
@@ -236,13 +235,12 @@ public final class SaveText {
     Stream.of("BROKER", "SAVED FROM", "LOG END").forEach(title -> table.column(title, Align.RIGHT));
     proposal
         .unsaved()
-        .forEach(
-            tail ->
-                table.row(
-                    tail.id().toString(),
-                    String.valueOf(tail.broker()),
-                    tail.from().isPresent() ? Words.number(tail.from().getAsLong()) : "unknown",
-                    Words.number(tail.to())));
+        .forEach(tail ->
+            table.row(
+                tail.id().toString(),
+                String.valueOf(tail.broker()),
+                tail.from().isPresent() ? Words.number(tail.from().getAsLong()) : "unknown",
+                Words.number(tail.to())));
     return table.lines();
   }
 

@@ -172,13 +172,12 @@ record OwnerText(IncidentReport.Topic topic, RecordTotals net, Instant day) {
     }
     return topic
         .lostWrites(lossy.get(0))
-        .map(
-            writes ->
-                " written after "
-                    + Words.time(writes.after(), day)
-                    + (writes.orEarlier()
-                        ? ", or from a lower offset and an earlier time if the logs diverged"
-                        : ""))
+        .map(writes ->
+            " written after "
+                + Words.time(writes.after(), day)
+                + (writes.orEarlier()
+                    ? ", or from a lower offset and an earlier time if the logs diverged"
+                    : ""))
         .orElse("");
   }
 

@@ -51,12 +51,11 @@ public final class RepairText {
       }
     }
     List<String> lines = new ArrayList<>();
-    subjects.forEach(
-        (cause, names) -> {
-          String status = Words.capital(word(cause.status()));
-          String detail = cause.detail().endsWith(".") ? cause.detail() : cause.detail() + ".";
-          lines.add("%s: %s: %s".formatted(status, Words.few(names, 3), detail));
-        });
+    subjects.forEach((cause, names) -> {
+      String status = Words.capital(word(cause.status()));
+      String detail = cause.detail().endsWith(".") ? cause.detail() : cause.detail() + ".";
+      lines.add("%s: %s: %s".formatted(status, Words.few(names, 3), detail));
+    });
     return lines;
   }
 
@@ -69,12 +68,11 @@ public final class RepairText {
       counts.computeIfAbsent(title, any -> new TreeMap<>()).merge(result.status(), 1, Integer::sum);
     }
     List<String> lines = new ArrayList<>();
-    counts.forEach(
-        (title, byStatus) ->
-            lines.add(
-                byStatus.entrySet().stream()
-                    .map(entry -> Words.number(entry.getValue()) + " " + word(entry.getKey()))
-                    .collect(Collectors.joining(", ", title + ": ", "."))));
+    counts.forEach((title, byStatus) ->
+        lines.add(
+            byStatus.entrySet().stream()
+                .map(entry -> Words.number(entry.getValue()) + " " + word(entry.getKey()))
+                .collect(Collectors.joining(", ", title + ": ", "."))));
     return lines;
   }
 

@@ -169,15 +169,14 @@ public record ReportText(IncidentReport report, String cluster) {
   private Optional<String> silence() {
     return report
         .silence()
-        .map(
-            silence ->
-                "No broker answered from %s or earlier until %s. %s"
-                    .formatted(
-                        Words.time(silence.since(), report.begunAt()),
-                        Words.time(silence.until(), report.begunAt()),
-                        silence.disksCompared().isPresent()
-                            ? "The stopped brokers' disks were compared meanwhile."
-                            : "Only the partitions still offline afterwards were checked for a loss."));
+        .map(silence ->
+            "No broker answered from %s or earlier until %s. %s"
+                .formatted(
+                    Words.time(silence.since(), report.begunAt()),
+                    Words.time(silence.until(), report.begunAt()),
+                    silence.disksCompared().isPresent()
+                        ? "The stopped brokers' disks were compared meanwhile."
+                        : "Only the partitions still offline afterwards were checked for a loss."));
   }
 
   private Optional<String> internalLoss() {
@@ -209,10 +208,9 @@ public record ReportText(IncidentReport report, String cluster) {
   private Optional<String> writable() {
     return new WriteAccess(report)
         .allWritableAt()
-        .map(
-            at ->
-                "Writes with acks=all were possible again by %sZ%s."
-                    .formatted(Words.time(at, report.begunAt()), foundLater()));
+        .map(at ->
+            "Writes with acks=all were possible again by %sZ%s."
+                .formatted(Words.time(at, report.begunAt()), foundLater()));
   }
 
   /** What became of the records, in a few lines. */
@@ -318,10 +316,9 @@ public record ReportText(IncidentReport report, String cluster) {
     reminders(net).forEach(reminder -> left.add(Words.capital(reminder)));
     report
         .topics()
-        .forEach(
-            topic ->
-                BalanceText.open(topic.balances(), named)
-                    .forEach(work -> left.add(topic.topic() + ": " + work)));
+        .forEach(topic ->
+            BalanceText.open(topic.balances(), named)
+                .forEach(work -> left.add(topic.topic() + ": " + work)));
     long doubtful =
         RecordStatus.OPTIONAL.stream()
             .mapToLong(status -> net.salvaged().getOrDefault(status, 0L))
@@ -347,9 +344,8 @@ public record ReportText(IncidentReport report, String cluster) {
             RepairText.totals(report.repairs().stream().map(RepairHistory.Entry::result).toList()));
     Map<String, Set<String>> rewound = new TreeMap<>(Rewind.groupsByTopic(report.repairs()));
     report.topics().forEach(topic -> rewound.remove(topic.topic()));
-    rewound.forEach(
-        (topic, groups) ->
-            lines.add("Also rewound in %s: %s.".formatted(topic, Words.few(groups, named))));
+    rewound.forEach((topic, groups) ->
+        lines.add("Also rewound in %s: %s.".formatted(topic, Words.few(groups, named))));
     return lines;
   }
 
@@ -444,9 +440,8 @@ public record ReportText(IncidentReport report, String cluster) {
       seen.computeIfAbsent(change.broker(), any -> new ArrayList<>())
           .add(state + Words.time(change.at(), report.begunAt()));
     }
-    seen.forEach(
-        (broker, changes) ->
-            notes.add("Broker %d was seen %s.".formatted(broker, Words.few(changes, 10))));
+    seen.forEach((broker, changes) ->
+        notes.add("Broker %d was seen %s.".formatted(broker, Words.few(changes, 10))));
     for (RecoveryReport.Note note : report.notes()) {
       boolean dismissed = note.kind() == RecoveryReport.Note.Kind.DISMISSED;
       notes.add((dismissed ? "" : "During a run: ") + ResultText.note(note));
@@ -457,11 +452,10 @@ public record ReportText(IncidentReport report, String cluster) {
         .flatMap(topic -> topic.saved().stream())
         .map(IncidentEvent.Saved::directory)
         .distinct()
-        .forEach(
-            directory ->
-                notes.add(
-                    "To see the saved records: "
-                        + Verb.SAVED_LIST.command(Words.path(Path.of(directory)))));
+        .forEach(directory ->
+            notes.add(
+                "To see the saved records: "
+                    + Verb.SAVED_LIST.command(Words.path(Path.of(directory)))));
     report.unread().forEach(what -> notes.add(notCovered(what)));
     report.journals().forEach(journal -> notes.add("Journal: " + Words.place(Path.of(journal))));
     return notes;

@@ -270,11 +270,10 @@ public final class ResultText {
             .map(dataLoss -> "; " + status + ": " + LossText.loss(dataLoss))
             .orElse("");
     return loss.filter(dataLoss -> dataLoss.abandoned() > 0)
-        .map(
-            dataLoss ->
-                "%s; %s truncated from other replicas"
-                    .formatted(
-                        lost, LossText.records(dataLoss, dataLoss.abandoned(), "abandoned record")))
+        .map(dataLoss ->
+            "%s; %s truncated from other replicas"
+                .formatted(
+                    lost, LossText.records(dataLoss, dataLoss.abandoned(), "abandoned record")))
         .orElse(lost);
   }
 
@@ -292,9 +291,8 @@ public final class ResultText {
       // Perhaps its disk is new: nobody can tell while the others in sync are down.
       boolean allEmpty =
           seen.replicas().stream()
-              .allMatch(
-                  replica ->
-                      replica.log().asOptional().filter(log -> log.endOffset() == 0).isPresent());
+              .allMatch(replica ->
+                  replica.log().asOptional().filter(log -> log.endOffset() == 0).isPresent());
       return "broker %d is leader again, with an empty log%s"
           .formatted(leader, allEmpty ? " like every replica" : "");
     }

@@ -118,11 +118,10 @@ record TopicDetails(IncidentReport report) {
         saved.merge(span.broker(), span.records(), Long::sum);
       }
     }
-    saved.forEach(
-        (broker, records) ->
-            facts.add(
-                "Broker %d was not read at the election, but %s that it would truncate %s saved."
-                    .formatted(broker, Words.count(records, "record"), Words.are(records))));
+    saved.forEach((broker, records) ->
+        facts.add(
+            "Broker %d was not read at the election, but %s that it would truncate %s saved."
+                .formatted(broker, Words.count(records, "record"), Words.are(records))));
   }
 
   private TextTable outages(Topic topic) {
@@ -144,10 +143,8 @@ record TopicDetails(IncidentReport report) {
           scope + impact.map(ImpactText::truncated).orElse("-"),
           scope + impact.map(known -> offsets(topic, outage, known, unknown)).orElse("-"),
           impact
-              .map(
-                  known ->
-                      ImpactText.written(
-                          known, topic.lostWrites(outage), report.begunAt(), unknown))
+              .map(known ->
+                  ImpactText.written(known, topic.lostWrites(outage), report.begunAt(), unknown))
               .orElse("-"));
     }
     return table;

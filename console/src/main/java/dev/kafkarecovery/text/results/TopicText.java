@@ -166,11 +166,10 @@ record TopicText(IncidentReport report) {
             .add("" + outage.partition());
       }
     }
-    partitions.forEach(
-        (text, numbers) -> {
-          String noun = numbers.size() == 1 ? "Partition" : "Partitions";
-          facts.add("%s %s: %s".formatted(noun, Words.few(numbers, named), text));
-        });
+    partitions.forEach((text, numbers) -> {
+      String noun = numbers.size() == 1 ? "Partition" : "Partitions";
+      facts.add("%s %s: %s".formatted(noun, Words.few(numbers, named), text));
+    });
   }
 
   static DataLoss counted(Topic topic) {
@@ -277,12 +276,11 @@ record TopicText(IncidentReport report) {
   private boolean transactionsEnded(Topic topic) {
     return groupsChecked(topic)
         && report.checks().get(report.checks().size() - 1).findings().stream()
-            .noneMatch(
-                found ->
-                    HIDING_COMMITS.contains(found.kind())
-                        || FindingTexts.entry(found.kind())
-                            .filter(entry -> entry.kind().stage() != Stage.TRANSACTIONS)
-                            .isEmpty());
+            .noneMatch(found ->
+                HIDING_COMMITS.contains(found.kind())
+                    || FindingTexts.entry(found.kind())
+                        .filter(entry -> entry.kind().stage() != Stage.TRANSACTIONS)
+                        .isEmpty());
   }
 
   /** Whether a check could compare every group's commits with the topic's new leaders. */
@@ -295,10 +293,9 @@ record TopicText(IncidentReport report) {
     return IncidentReport.ended(topic.latest()).isPresent()
         && report.checks().stream()
             .filter(check -> !check.at().isBefore(offline))
-            .anyMatch(
-                check ->
-                    check.findings().stream()
-                        .noneMatch(finding -> HIDING_COMMITS.contains(finding.kind())));
+            .anyMatch(check ->
+                check.findings().stream()
+                    .noneMatch(finding -> HIDING_COMMITS.contains(finding.kind())));
   }
 
   static String lowered(List<RepairChange.Move> moves) {
@@ -308,14 +305,13 @@ record TopicText(IncidentReport report) {
       changes.computeIfAbsent(change, any -> new TreeSet<>()).add(move.id().partition());
     }
     List<String> parts = new ArrayList<>();
-    changes.forEach(
-        (change, partitions) ->
-            parts.add(
-                "%s in %s %s"
-                    .formatted(
-                        change,
-                        partitions.size() == 1 ? "partition" : "partitions",
-                        Words.few(partitions.stream().map(String::valueOf).toList(), 20))));
+    changes.forEach((change, partitions) ->
+        parts.add(
+            "%s in %s %s"
+                .formatted(
+                    change,
+                    partitions.size() == 1 ? "partition" : "partitions",
+                    Words.few(partitions.stream().map(String::valueOf).toList(), 20))));
     return "The replication factor was lowered %s. The topic survives fewer failures until the Kafka operators raise it again."
         .formatted(String.join("; ", parts));
   }

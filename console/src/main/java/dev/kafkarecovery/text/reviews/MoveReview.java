@@ -98,10 +98,8 @@ final class MoveReview {
                   fewest == 1 ? "One more failure then loses data." : effect));
     }
     if (moves.stream()
-        .anyMatch(
-            move ->
-                !move.partition().capped()
-                    && move.to().size() < move.partition().minIsr().orElse(0))) {
+        .anyMatch(move ->
+            !move.partition().capped() && move.to().size() < move.partition().minIsr().orElse(0))) {
       warnings.add(
           "Before Kafka 3.7, a partition with fewer replicas than min.insync.replicas still refuses acks=all: lower min ISR too.");
     }
@@ -144,11 +142,10 @@ final class MoveReview {
 
   private void warnOfReassignments() {
     List<String> replaced =
-        names(
-            move ->
-                !move.resumed()
-                    && move.partition().reassignment().inFlight()
-                    && !move.partlySent(move.partition()));
+        names(move ->
+            !move.resumed()
+                && move.partition().reassignment().inFlight()
+                && !move.partlySent(move.partition()));
     if (!replaced.isEmpty()) {
       warnings.add(
           "Replaces reassignments in flight that have a lost broker as a target, and keeps their other targets: %s. Tell whoever began them."

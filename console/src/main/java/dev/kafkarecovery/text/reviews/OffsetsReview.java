@@ -41,12 +41,11 @@ final class OffsetsReview {
         rewinds.stream()
             .collect(Collectors.groupingBy(Rewind::group, TreeMap::new, Collectors.toList()));
     List<String> remarks = new ArrayList<>();
-    groups.forEach(
-        (group, own) ->
-            remarks.add(
-                own.get(0).cause() == Rewind.Cause.RESTORED
-                    ? ApplicationFindingText.skip(group, own)
-                    : cost(group, own)));
+    groups.forEach((group, own) ->
+        remarks.add(
+            own.get(0).cause() == Rewind.Cause.RESTORED
+                ? ApplicationFindingText.skip(group, own)
+                : cost(group, own)));
     if (rewinds.get(0).distance() >= 0) {
       remarks.add("A group may get records that it had read, now or from a later restore.");
     }
@@ -70,23 +69,20 @@ final class OffsetsReview {
               .formatted(Words.count(twice, "record")));
     }
     partitions(uncertain, rewind -> rewind.commit().offset() > rewind.logEnd())
-        .ifPresent(
-            ids ->
-                warnings.add(
-                    "The commits beyond the log end of %s are not valid: if they are kept, their groups can skip records."
-                        .formatted(ids)));
+        .ifPresent(ids ->
+            warnings.add(
+                "The commits beyond the log end of %s are not valid: if they are kept, their groups can skip records."
+                    .formatted(ids)));
     partitions(rewinds, Rewind::estimated)
-        .ifPresent(
-            ids ->
-                warnings.add(
-                    "No journalled election explains the commits on %s. Those offsets come from the leader's epochs; if there was an election, the histories may diverge earlier."
-                        .formatted(ids)));
+        .ifPresent(ids ->
+            warnings.add(
+                "No journalled election explains the commits on %s. Those offsets come from the leader's epochs; if there was an election, the histories may diverge earlier."
+                    .formatted(ids)));
     partitions(rewinds, Rewind::staleEpoch)
-        .ifPresent(
-            ids ->
-                warnings.add(
-                    "Commits on %s carry a leader epoch that ended before the histories diverge. It is taken to be stale; if an earlier unclean election is not journalled, go back further by hand."
-                        .formatted(ids)));
+        .ifPresent(ids ->
+            warnings.add(
+                "Commits on %s carry a leader epoch that ended before the histories diverge. It is taken to be stale; if an earlier unclean election is not journalled, go back further by hand."
+                    .formatted(ids)));
     String verb = uncertain.size() == rewinds.size() ? "Rewind uncertain commits of " : "Rewind ";
     return new RepairReview(offsets, verb + Words.count(groups.size(), "group"), warnings, remarks);
   }

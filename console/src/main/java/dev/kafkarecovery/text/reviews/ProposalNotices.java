@@ -181,13 +181,12 @@ public final class ProposalNotices {
 
   private Optional<Notice> flawedLeaders() {
     List<TopicPartition> ids =
-        ids(
-            election ->
-                election.loss().unseen().contains(election.leader())
-                    && partition(election)
-                        .replica(election.leader())
-                        .filter(Replica::hasHiddenFlaw)
-                        .isPresent());
+        ids(election ->
+            election.loss().unseen().contains(election.leader())
+                && partition(election)
+                    .replica(election.leader())
+                    .filter(Replica::hasHiddenFlaw)
+                    .isPresent());
     if (ids.isEmpty()) {
       return Optional.empty();
     }

@@ -202,9 +202,8 @@ public final class ProposalText {
             .column(proposal.newReplicas().isEmpty() ? "NEW LEADER" : "REPLICAS", Align.RIGHT)
             .column("DATA LOSS", Align.LEFT)
             .column("NOTE", Align.LEFT);
-    elections.forEach(
-        election ->
-            table.row(election.id().toString(), leader(election), loss(election), election.note()));
+    elections.forEach(election ->
+        table.row(election.id().toString(), leader(election), loss(election), election.note()));
     return table;
   }
 

@@ -181,10 +181,9 @@ public record QuorumCommands(QuorumAdvice advice, String connection) {
   /** The options that lead to the disks which a node's verdict has compared. */
   public String withComparedDisks(int node) {
     Set<Integer> nodes = new TreeSet<>(advice.evidence().brokersRead());
-    nodes.removeIf(
-        other ->
-            advice.evidence().running().contains(other)
-                && !advice.evidence().verdicts().containsKey(other));
+    nodes.removeIf(other ->
+        advice.evidence().running().contains(other)
+            && !advice.evidence().verdicts().containsKey(other));
 
     nodes.add(node);
     return withAllDirectories(nodes);
@@ -208,9 +207,8 @@ public record QuorumCommands(QuorumAdvice advice, String connection) {
     choices
         .configs()
         .named()
-        .forEach(
-            (node, file) ->
-                options.append(" --node-config ").append(Words.shell(node + "=" + file)));
+        .forEach((node, file) ->
+            options.append(" --node-config ").append(Words.shell(node + "=" + file)));
     if (!choices.lost().isEmpty()) {
       options.append(" --lost-nodes ").append(list(choices.lost()));
     }

@@ -127,14 +127,13 @@ public record RecoveringText(Advice advice) {
     advice
         .starting()
         .toStopAfter(proposal)
-        .forEach(
-            (broker, ids) ->
-                notices.add(
-                    new Notice(
-                        "Broker %d has to be stopped after this election".formatted(broker),
-                        "Broker %d runs, and will truncate any records of %s that the new leader lacks. This election may not save them all, so you have to stop that broker before it rejoins. A log recovery then begins again."
-                            .formatted(broker, Words.few(topics(ids))),
-                        ids)));
+        .forEach((broker, ids) ->
+            notices.add(
+                new Notice(
+                    "Broker %d has to be stopped after this election".formatted(broker),
+                    "Broker %d runs, and will truncate any records of %s that the new leader lacks. This election may not save them all, so you have to stop that broker before it rejoins. A log recovery then begins again."
+                        .formatted(broker, Words.few(topics(ids))),
+                    ids)));
     List<TopicPartition> beyondRewind = advice.beyondRewind(proposal);
     if (!beyondRewind.isEmpty()) {
       notices.add(

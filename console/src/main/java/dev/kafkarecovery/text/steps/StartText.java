@@ -205,10 +205,9 @@ public record StartText(Advice advice, String connection) {
   static void script(Remedy remedy, List<AdviceLine> lines) {
     boolean staysInside =
         remedy.operations().stream()
-            .anyMatch(
-                operation ->
-                    operation instanceof FileOperation.Move move
-                        && move.to().toString().contains(KafkaFiles.SET_ASIDE));
+            .anyMatch(operation ->
+                operation instanceof FileOperation.Move move
+                    && move.to().toString().contains(KafkaFiles.SET_ASIDE));
     if (staysInside) {
       lines.add(
           AdviceLine.detail(

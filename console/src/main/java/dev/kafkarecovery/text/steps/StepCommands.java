@@ -308,11 +308,10 @@ public final class StepCommands {
     boolean remedyWithheld =
         step.nodes().stream()
             .map(id -> Objects.requireNonNull(advice.nodes().get(id)))
-            .allMatch(
-                node ->
-                    node.step() == StartAdvice.Need.REPAIR
-                        && node.rehearsed().isPresent()
-                        && node.remedy().isEmpty());
+            .allMatch(node ->
+                node.step() == StartAdvice.Need.REPAIR
+                    && node.rehearsed().isPresent()
+                    && node.remedy().isEmpty());
     return remedyWithheld
         ? settle()
         : run("A check begins with the fault and its fix. Repeat it afterwards", checkAgain());

@@ -168,18 +168,17 @@ public final class CheckPresenter {
       Checked checked = worded(console.state().collector().check(Collector.Scope.CONFIRMED));
       console
           .jobs()
-          .post(
-              () -> {
-                if (!changed) {
-                  earlier = checked.done();
-                }
-                last = Optional.of(checked);
+          .post(() -> {
+            if (!changed) {
+              earlier = checked.done();
+            }
+            last = Optional.of(checked);
 
-                endedAt = console.app().clock().instant();
-                trouble = Optional.empty();
-                console.state().evidenceChanged();
-                listeners.forEach(Runnable::run);
-              });
+            endedAt = console.app().clock().instant();
+            trouble = Optional.empty();
+            console.state().evidenceChanged();
+            listeners.forEach(Runnable::run);
+          });
     } catch (RuntimeException e) {
       DebugLog.failure("a check", e);
       console.jobs().post(() -> trouble = Optional.of(RunText.cause(e)));
@@ -235,9 +234,8 @@ public final class CheckPresenter {
     }
     // Records that have just left the table are in no term until the next check.
     if (console.connection().live().isPresent()
-        && last.filter(
-                checked ->
-                    checked.count(ReplicaCheck.OFFLINE) <= console.state().decisions().size())
+        && last.filter(checked ->
+                checked.count(ReplicaCheck.OFFLINE) <= console.state().decisions().size())
             .isEmpty()) {
       return RecordSum.COUNTING;
     }
@@ -271,12 +269,11 @@ public final class CheckPresenter {
   /** The last check in a few lines, for the terminal after the console has closed. */
   public List<String> summary() {
     return last.stream()
-        .flatMap(
-            checked ->
-                Stream.concat(
-                    Stream.of(
-                        "", "At the last check: " + FindingText.verdict(console.state().advice())),
-                    checked.steps().stream().map(step -> "- " + step.problem())))
+        .flatMap(checked ->
+            Stream.concat(
+                Stream.of(
+                    "", "At the last check: " + FindingText.verdict(console.state().advice())),
+                checked.steps().stream().map(step -> "- " + step.problem())))
         .toList();
   }
 
@@ -285,10 +282,9 @@ public final class CheckPresenter {
     return steps().stream()
         .filter(step -> step.kind().code().equals(key))
         .findFirst()
-        .map(
-            step ->
-                new FindingStepText(step.finding().step(), findings().orElseThrow())
-                    .forShell(connection))
+        .map(step ->
+            new FindingStepText(step.finding().step(), findings().orElseThrow())
+                .forShell(connection))
         .filter(lines -> !lines.isEmpty());
   }
 
@@ -298,10 +294,9 @@ public final class CheckPresenter {
   }
 
   public long notWritable() {
-    return last.map(
-            checked ->
-                checked.count(ReplicaCheck.BELOW_MIN_ISR)
-                    + checked.count(ReplicaCheck.INTERNAL_BELOW_MIN_ISR))
+    return last.map(checked ->
+            checked.count(ReplicaCheck.BELOW_MIN_ISR)
+                + checked.count(ReplicaCheck.INTERNAL_BELOW_MIN_ISR))
         .orElse(0L);
   }
 

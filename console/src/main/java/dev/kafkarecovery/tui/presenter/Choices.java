@@ -176,13 +176,12 @@ public final class Choices {
       }
       offline
           .apply(election.id())
-          .ifPresent(
-              decision -> {
-                leaders.agree(decision.partition(), election.leader(), source);
-                leaders.note(decision.partition(), election.note());
-                unsaved.remove(election.id());
-                taken.add(election.id());
-              });
+          .ifPresent(decision -> {
+            leaders.agree(decision.partition(), election.leader(), source);
+            leaders.note(decision.partition(), election.note());
+            unsaved.remove(election.id());
+            taken.add(election.id());
+          });
     }
     changed();
     return taken;
@@ -210,12 +209,11 @@ public final class Choices {
   }
 
   void retainOffline() {
-    leaders.retain(
-        choice ->
-            offline
-                .apply(choice.id())
-                .filter(now -> now.partition().topicId().equals(choice.topicId()))
-                .isPresent());
+    leaders.retain(choice ->
+        offline
+            .apply(choice.id())
+            .filter(now -> now.partition().topicId().equals(choice.topicId()))
+            .isPresent());
   }
 
   Map<TopicPartition, Integer> leaders() {

@@ -274,11 +274,10 @@ public final class ConsoleState {
   /** The designated leader in words, if it is not the recommended one. */
   public Optional<String> choice(Decision decision) {
     return override(decision)
-        .map(
-            named ->
-                blocker(decision)
-                    .map(why -> OverrideText.stuck(named, why))
-                    .orElseGet(() -> OverrideText.chosen(named, loss(decision))));
+        .map(named ->
+            blocker(decision)
+                .map(why -> OverrideText.stuck(named, why))
+                .orElseGet(() -> OverrideText.chosen(named, loss(decision))));
   }
 
   /** What electing the leader of {@link #leader} loses. */
@@ -300,16 +299,14 @@ public final class ConsoleState {
    */
   void resume(Map<TopicPartition, Outage> outages, Map<TopicPartition, PartitionState> led) {
     changes++;
-    outages.forEach(
-        (id, outage) -> {
-          PartitionState state = led.get(id);
-          if (state != null) {
-            elections.resumeRecovered(id, RecoveredPartition.earlier(state, outage));
-          } else {
-            decision(id)
-                .ifPresent(decision -> elections.resumeOffline(decision.partition(), outage));
-          }
-        });
+    outages.forEach((id, outage) -> {
+      PartitionState state = led.get(id);
+      if (state != null) {
+        elections.resumeRecovered(id, RecoveredPartition.earlier(state, outage));
+      } else {
+        decision(id).ifPresent(decision -> elections.resumeOffline(decision.partition(), outage));
+      }
+    });
   }
 
   /** Leaders of these partitions are being elected from here. */

@@ -241,11 +241,10 @@ public final class ElectionPresenter {
   public List<String> brief() {
     List<String> lines = new ArrayList<>();
     last.flatMap(attempt -> attempt.run.ending())
-        .ifPresent(
-            ending -> {
-              lines.addAll(ending.summary());
-              lines.addAll(ending.problems());
-            });
+        .ifPresent(ending -> {
+          lines.addAll(ending.summary());
+          lines.addAll(ending.problems());
+        });
     if (attempts > 1) {
       lines.add(0, RunText.allRuns(elected, attempts));
     }
@@ -296,10 +295,9 @@ public final class ElectionPresenter {
       // The incident report cannot tell of a journal that failed.
       List<String> faults =
           report.notes().stream()
-              .filter(
-                  note ->
-                      note.kind() == RecoveryReport.Note.Kind.JOURNAL
-                          || note.kind() == RecoveryReport.Note.Kind.FAULT)
+              .filter(note ->
+                  note.kind() == RecoveryReport.Note.Kind.JOURNAL
+                      || note.kind() == RecoveryReport.Note.Kind.FAULT)
               .map(ResultText::note)
               .toList();
       return new Run.Ending(

@@ -91,23 +91,21 @@ public final class ElectionTracker {
       Map<TopicPartition, Decision> before,
       Map<TopicPartition, Decision> decisions) {
     List<ElectionResult> returned = new ArrayList<>();
-    nowLed.forEach(
-        (id, state) -> {
-          recovered.computeIfPresent(id, (same, known) -> known.with(state));
-          Decision last = before.get(id);
-          if (last == null || decisions.containsKey(id)) {
-            return;
-          }
-          if (electing.containsKey(id)) {
-            recovered.put(id, RecoveredPartition.unverified(state));
-          } else {
-            ElectionResult result = ElectionResult.returned(last.partition(), state);
-            returned.add(result);
-            recovered.put(
-                id,
-                RecoveredPartition.of(last.partition(), state, result, ResultText.clause(result)));
-          }
-        });
+    nowLed.forEach((id, state) -> {
+      recovered.computeIfPresent(id, (same, known) -> known.with(state));
+      Decision last = before.get(id);
+      if (last == null || decisions.containsKey(id)) {
+        return;
+      }
+      if (electing.containsKey(id)) {
+        recovered.put(id, RecoveredPartition.unverified(state));
+      } else {
+        ElectionResult result = ElectionResult.returned(last.partition(), state);
+        returned.add(result);
+        recovered.put(
+            id, RecoveredPartition.of(last.partition(), state, result, ResultText.clause(result)));
+      }
+    });
     recovered.keySet().removeAll(decisions.keySet());
     results.keySet().removeIf(id -> !decisions.containsKey(id) && !recovered.containsKey(id));
     return returned;

@@ -38,10 +38,9 @@ record FollowUp(
             advice.lost().containsAll(move.lostBrokers())
                 && advice
                     .findings()
-                    .map(
-                        found ->
-                            !found.health().downBrokers().isEmpty()
-                                && down.containsAll(found.health().downBrokers()))
+                    .map(found ->
+                        !found.health().downBrokers().isEmpty()
+                            && down.containsAll(found.health().downBrokers()))
                     .orElse(true),
         advice -> advice.movesNext(move.request()),
         later -> later instanceof MoveRepair rest && move.covers(rest));

@@ -303,13 +303,12 @@ public final class Operations {
   /** The row with the problems of its last run. */
   StepRow withFailure(StepRow row) {
     return failure(row.key())
-        .map(
-            problems ->
-                row.showing(
-                    row.state() == StepRow.State.OPTIONAL ? row.state() : StepRow.State.FAILED,
-                    "incomplete: enter shows why",
-                    OptionalDouble.empty(),
-                    problems))
+        .map(problems ->
+            row.showing(
+                row.state() == StepRow.State.OPTIONAL ? row.state() : StepRow.State.FAILED,
+                "incomplete: enter shows why",
+                OptionalDouble.empty(),
+                problems))
         .orElse(row);
   }
 

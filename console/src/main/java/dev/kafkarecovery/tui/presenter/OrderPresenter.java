@@ -43,9 +43,8 @@ public final class OrderPresenter {
               .collect(Collectors.groupingBy(UnfinishedRun::journal)));
     }
     List<StepRow> rows = new ArrayList<>();
-    byJournal.forEach(
-        (journal, runs) ->
-            rows.add(operations.withFailure(row(journal, UnfinishedRun.merged(runs)))));
+    byJournal.forEach((journal, runs) ->
+        rows.add(operations.withFailure(row(journal, UnfinishedRun.merged(runs)))));
     return rows;
   }
 

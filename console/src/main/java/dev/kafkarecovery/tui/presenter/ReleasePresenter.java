@@ -51,13 +51,12 @@ final class ReleasePresenter {
               () -> run.stop().set(true)));
     }
     return offered.stream()
-        .map(
-            offer ->
-                row(
-                    offer,
-                    StepRow.State.OPTIONAL,
-                    offer.reason() + " Read them now?",
-                    () -> start(offer)))
+        .map(offer ->
+            row(
+                offer,
+                StepRow.State.OPTIONAL,
+                offer.reason() + " Read them now?",
+                () -> start(offer)))
         .toList();
   }
 

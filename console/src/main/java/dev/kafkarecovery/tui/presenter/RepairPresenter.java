@@ -67,15 +67,14 @@ public final class RepairPresenter {
     this.checks = checks;
     this.operations = operations;
     reviews = new RepairReviews(console, checks, operations, files, disks, this::apply);
-    checks.onChecked(
-        () -> {
-          List<FindingKind<?>> gone = new ArrayList<>(FindingTexts.kinds());
-          checks.steps().forEach(step -> gone.remove(step.kind()));
-          gone.remove(UnfinishedCheck.NOT_RESTORED);
-          gone.forEach(kind -> operations.resolved(kind.code()));
-          tellOfSettledGroups(checks.findings().orElseThrow());
-          goOn();
-        });
+    checks.onChecked(() -> {
+      List<FindingKind<?>> gone = new ArrayList<>(FindingTexts.kinds());
+      checks.steps().forEach(step -> gone.remove(step.kind()));
+      gone.remove(UnfinishedCheck.NOT_RESTORED);
+      gone.forEach(kind -> operations.resolved(kind.code()));
+      tellOfSettledGroups(checks.findings().orElseThrow());
+      goOn();
+    });
   }
 
   /** A rewind that the operator was asked for must not leave the list without a word. */
@@ -107,17 +106,16 @@ public final class RepairPresenter {
               progress.map(RepairText::progress).stream().toList(),
               Optional.empty()));
     }
-    proposing.ifPresent(
-        next ->
-            rows.add(
-                StepRow.of(
-                    next.request() instanceof MoveRequest ? MOVE : "FOLLOW_UP",
-                    StepRow.State.RUNNING,
-                    next.request() instanceof MoveRequest
-                        ? "Move the other replicas"
-                        : "Move groups forward",
-                    "checking ...",
-                    List.of())));
+    proposing.ifPresent(next ->
+        rows.add(
+            StepRow.of(
+                next.request() instanceof MoveRequest ? MOVE : "FOLLOW_UP",
+                StepRow.State.RUNNING,
+                next.request() instanceof MoveRequest
+                    ? "Move the other replicas"
+                    : "Move groups forward",
+                "checking ...",
+                List.of())));
     if (!notMoved.isEmpty() && proposing.isEmpty()) {
       rows.add(
           StepRow.of(
@@ -186,10 +184,9 @@ public final class RepairPresenter {
   public Binding lowerMinIsr(Optional<StepRow> cursor) {
     FindingKind<?> kind =
         cursor
-                .filter(
-                    row ->
-                        row.key().equals(ReplicaCheck.INTERNAL_BELOW_MIN_ISR.code())
-                            || (row.key().equals(MOVE) && checks.internalNotWritable() > 0))
+                .filter(row ->
+                    row.key().equals(ReplicaCheck.INTERNAL_BELOW_MIN_ISR.code())
+                        || (row.key().equals(MOVE) && checks.internalNotWritable() > 0))
                 .isPresent()
             ? ReplicaCheck.INTERNAL_BELOW_MIN_ISR
             : ReplicaCheck.BELOW_MIN_ISR;
@@ -199,11 +196,10 @@ public final class RepairPresenter {
             "lower min.insync.replicas of blocked %stopics for now"
                 .formatted(kind.equals(ReplicaCheck.BELOW_MIN_ISR) ? "" : "internal "),
             () -> reviews.open(kind, reviews.lowerMinIsr(kind), ""))
-        .unless(
-            () ->
-                checks.notWritable() > 0
-                    ? Optional.empty()
-                    : Optional.of("No partition is below its minimum ISR."));
+        .unless(() ->
+            checks.notWritable() > 0
+                ? Optional.empty()
+                : Optional.of("No partition is below its minimum ISR."));
   }
 
   private Optional<Unfinished> dismissible(FindingKind<?> kind) {
@@ -219,10 +215,9 @@ public final class RepairPresenter {
     Optional<FindingKind<?>> kind =
         checks.steps().stream()
             .<FindingKind<?>>map(CheckPresenter.FindingRow::kind)
-            .filter(
-                findingKind ->
-                    cursor.filter(row -> standsFor(row, findingKind)).isPresent()
-                        && dismissible(findingKind).isPresent())
+            .filter(findingKind ->
+                cursor.filter(row -> standsFor(row, findingKind)).isPresent()
+                    && dismissible(findingKind).isPresent())
             .findFirst();
     return Binding.of(
             'x',

@@ -47,13 +47,10 @@ public final class ReportKeeper {
 
   public ReportKeeper(ConsoleContext console, CheckPresenter checks) {
     this.console = console;
-    checks.onChecked(
-        () ->
-            checked(
-                checks.steps().stream()
-                    .<FindingKind<?>>map(CheckPresenter.FindingRow::kind)
-                    .toList(),
-                checks.result()));
+    checks.onChecked(() ->
+        checked(
+            checks.steps().stream().<FindingKind<?>>map(CheckPresenter.FindingRow::kind).toList(),
+            checks.result()));
   }
 
   /** The report quotes the last check, which can change without an operation. */
@@ -181,11 +178,10 @@ public final class ReportKeeper {
     context
         .log()
         .report()
-        .ifPresent(
-            report -> {
-              ReportText text = new ReportText(report, name);
-              show(text.summary(List.of()), text.result());
-            });
+        .ifPresent(report -> {
+          ReportText text = new ReportText(report, name);
+          show(text.summary(List.of()), text.result());
+        });
   }
 
   /** From the journals as they are. */
@@ -218,10 +214,9 @@ public final class ReportKeeper {
   private void show(List<String> summary, List<String> result) {
     console
         .jobs()
-        .post(
-            () -> {
-              lines = summary;
-              brief = result;
-            });
+        .post(() -> {
+          lines = summary;
+          brief = result;
+        });
   }
 }

@@ -314,22 +314,21 @@ public final class RestorePresenter {
             });
     StepRow row = StepRow.of(KEY, StepRow.State.RUNNING, title, "", List.of());
     running =
-        Optional.of(
-            () -> {
-              RestoreProgress progress = run.progress().orElse(RestoreProgress.NONE);
-              long done = Math.min(total, progress.acknowledged());
-              String left = "";
-              if (done != 0 && done != total) {
-                Duration taken = Duration.between(begun, clock.instant());
-                left = Words.about(taken.multipliedBy(total - done).dividedBy(done));
-              }
-              return operations
-                  .stoppable(row, run)
-                  .showing(
-                      StepRow.State.RUNNING,
-                      left,
-                      OptionalDouble.of((double) done / Math.max(1, total)),
-                      List.of("Put back: %s.".formatted(RestoreText.progress(progress, total))));
-            });
+        Optional.of(() -> {
+          RestoreProgress progress = run.progress().orElse(RestoreProgress.NONE);
+          long done = Math.min(total, progress.acknowledged());
+          String left = "";
+          if (done != 0 && done != total) {
+            Duration taken = Duration.between(begun, clock.instant());
+            left = Words.about(taken.multipliedBy(total - done).dividedBy(done));
+          }
+          return operations
+              .stoppable(row, run)
+              .showing(
+                  StepRow.State.RUNNING,
+                  left,
+                  OptionalDouble.of((double) done / Math.max(1, total)),
+                  List.of("Put back: %s.".formatted(RestoreText.progress(progress, total))));
+        });
   }
 }

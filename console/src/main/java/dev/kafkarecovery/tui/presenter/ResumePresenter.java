@@ -177,12 +177,11 @@ public final class ResumePresenter {
     disks
         .listing()
         .localDirectories()
-        .forEach(
-            (directory, broker) -> {
-              if (recordedDisks.add(directory)) {
-                decisions.add(new IncidentEvent.DiskSupplied(broker, directory, Optional.empty()));
-              }
-            });
+        .forEach((directory, broker) -> {
+          if (recordedDisks.add(directory)) {
+            decisions.add(new IncidentEvent.DiskSupplied(broker, directory, Optional.empty()));
+          }
+        });
     unwritten.add(new Batch(console.context(), decisions, choices.takeLeaders()));
     console.jobs().start(this::flush, problem -> problem.ifPresent(this::warnOnce));
   }

@@ -276,14 +276,13 @@ public final class SavePresenter {
 
     return current()
         .map(comparison -> comparison.notes().get(broker))
-        .map(
-            note ->
-                note.volume() == SaveProposal.Volume.RELEASABLE
-                        && offer()
-                            .filter(offer -> offer.verification().brokers().contains(broker))
-                            .isPresent()
-                    ? "verify before release"
-                    : SaveText.note(note.volume(), note.saved(), lost, need));
+        .map(note ->
+            note.volume() == SaveProposal.Volume.RELEASABLE
+                    && offer()
+                        .filter(offer -> offer.verification().brokers().contains(broker))
+                        .isPresent()
+                ? "verify before release"
+                : SaveText.note(note.volume(), note.saved(), lost, need));
   }
 
   /** Whether its row stands for the finding about unsaved records, as it can save them. */
@@ -359,19 +358,15 @@ public final class SavePresenter {
   /** Whether each volume is still needed, unless the brokers are simply to be started. */
   public List<String> volumes() {
     return current()
-        .filter(
-            comparison ->
-                !comparison.proposal().whole()
-                    || !Collections.disjoint(
-                        comparison.notes().keySet(), console.state().lostBrokers())
-                    || !console.state().decisions().isEmpty())
-        .map(
-            comparison ->
-                Stream.concat(
-                        comparison.offer().stream()
-                            .map(offer -> offer.title() + ". " + offer.reason()),
-                        comparison.verdicts().stream())
-                    .toList())
+        .filter(comparison ->
+            !comparison.proposal().whole()
+                || !Collections.disjoint(comparison.notes().keySet(), console.state().lostBrokers())
+                || !console.state().decisions().isEmpty())
+        .map(comparison ->
+            Stream.concat(
+                    comparison.offer().stream().map(offer -> offer.title() + ". " + offer.reason()),
+                    comparison.verdicts().stream())
+                .toList())
         .orElse(List.of());
   }
 
@@ -460,20 +455,18 @@ public final class SavePresenter {
             });
     StepRow row = unsavedRow(comparison);
     running =
-        Optional.of(
-            () -> {
-              SaveOperation.Progress progress =
-                  run.progress().orElse(new SaveOperation.Progress(0, 0));
-              return operations
-                  .stoppable(row, run)
-                  .showing(
-                      StepRow.State.RUNNING,
-                      "%s of %s"
-                          .formatted(
-                              Words.number(progress.replicas()),
-                              Words.count(comparison.proposal().unsaved().size(), "log")),
-                      OptionalDouble.empty(),
-                      List.of());
-            });
+        Optional.of(() -> {
+          SaveOperation.Progress progress = run.progress().orElse(new SaveOperation.Progress(0, 0));
+          return operations
+              .stoppable(row, run)
+              .showing(
+                  StepRow.State.RUNNING,
+                  "%s of %s"
+                      .formatted(
+                          Words.number(progress.replicas()),
+                          Words.count(comparison.proposal().unsaved().size(), "log")),
+                  OptionalDouble.empty(),
+                  List.of());
+        });
   }
 }

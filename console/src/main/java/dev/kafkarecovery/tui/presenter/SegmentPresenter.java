@@ -231,9 +231,8 @@ final class SegmentPresenter {
                   console
                       .context()
                       .collectFolder()
-                      .orElseThrow(
-                          () ->
-                              new FileException("--salvage-dir is none: use kafka-recovery save."));
+                      .orElseThrow(() ->
+                          new FileException("--salvage-dir is none: use kafka-recovery save."));
               review(comparison.basis(), copies, folder);
               return "";
             }));

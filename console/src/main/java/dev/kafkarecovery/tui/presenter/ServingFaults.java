@@ -48,18 +48,17 @@ public final class ServingFaults {
 
   public List<StepRow> rows() {
     List<StepRow> rows = new ArrayList<>();
-    found.forEach(
-        (broker, faults) -> {
-          if (!faults.isEmpty()) {
-            rows.add(
-                StepRow.of(
-                    "SERVING_FAULT " + broker,
-                    StepRow.State.OPTIONAL,
-                    "Correct the fault of broker " + broker,
-                    faults.get(0).clause(),
-                    FaultText.whileServing(broker, faults.get(0))));
-          }
-        });
+    found.forEach((broker, faults) -> {
+      if (!faults.isEmpty()) {
+        rows.add(
+            StepRow.of(
+                "SERVING_FAULT " + broker,
+                StepRow.State.OPTIONAL,
+                "Correct the fault of broker " + broker,
+                faults.get(0).clause(),
+                FaultText.whileServing(broker, faults.get(0))));
+      }
+    });
     return rows;
   }
 }

@@ -52,24 +52,22 @@ public final class VerifyPresenter {
             offered && running.isEmpty() ? "verify" : "",
             "verify what a broker's start would recover",
             this::ask)
-        .unless(
-            () ->
-                offered || running.isPresent()
-                    ? Optional.empty()
-                    : Optional.of("No start that is advised has segments to verify."));
+        .unless(() ->
+            offered || running.isPresent()
+                ? Optional.empty()
+                : Optional.of("No start that is advised has segments to verify."));
   }
 
   public List<StepRow> rows() {
     return running.stream()
-        .map(
-            run ->
-                StepRow.of(
-                        KEY,
-                        StepRow.State.RUNNING,
-                        title(run.broker()),
-                        "too late if the broker serves first",
-                        List.of())
-                    .reviewedBy(this::ask))
+        .map(run ->
+            StepRow.of(
+                    KEY,
+                    StepRow.State.RUNNING,
+                    title(run.broker()),
+                    "too late if the broker serves first",
+                    List.of())
+                .reviewedBy(this::ask))
         .toList();
   }
 
@@ -99,16 +97,15 @@ public final class VerifyPresenter {
       return;
     }
     offer()
-        .ifPresent(
-            offer -> {
-              String question =
-                  "%s? That is %s. It comes too late if the broker serves before it ends."
-                      .formatted(
-                          title(offer.getKey()),
-                          StartRiskText.costOfVerifying(offer.getValue().bytes().orElseThrow()));
-              app.open(
-                  new QuestionScreen(app, question, () -> start(offer.getKey(), offer.getValue())));
-            });
+        .ifPresent(offer -> {
+          String question =
+              "%s? That is %s. It comes too late if the broker serves before it ends."
+                  .formatted(
+                      title(offer.getKey()),
+                      StartRiskText.costOfVerifying(offer.getValue().bytes().orElseThrow()));
+          app.open(
+              new QuestionScreen(app, question, () -> start(offer.getKey(), offer.getValue())));
+        });
   }
 
   private void start(int broker, StartRisk risk) {

@@ -173,11 +173,8 @@ public final class ElectionPage implements Page {
                 items.isEmpty() ? "" : "details",
                 "open the warning under the cursor, with all its partitions",
                 this::open)
-            .unless(
-                () ->
-                    items.isEmpty()
-                        ? Optional.of("There is no warning to open.")
-                        : Optional.empty())
+            .unless(() ->
+                items.isEmpty() ? Optional.of("There is no warning to open.") : Optional.empty())
             .ifRoom(),
         Binding.move(
             Key.Kind.DOWN,

@@ -84,10 +84,9 @@ final class BrokersPane {
 
   private boolean silent(Broker broker) {
     return snapshot.gaps().stream()
-        .anyMatch(
-            missing ->
-                missing.kind() == MissingEvidence.Kind.BROKER_LOGS
-                    && missing.subject().equals("" + broker.id()));
+        .anyMatch(missing ->
+            missing.kind() == MissingEvidence.Kind.BROKER_LOGS
+                && missing.subject().equals("" + broker.id()));
   }
 
   /** Rows that it needs, frame included; 0 if all brokers serve. */

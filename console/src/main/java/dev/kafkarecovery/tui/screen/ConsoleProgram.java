@@ -93,12 +93,11 @@ public final class ConsoleProgram {
   private ConsoleProgram(Setup setup) {
     this.setup = setup;
     background =
-        Executors.newCachedThreadPool(
-            task -> {
-              Thread thread = new Thread(task, "console-background");
-              thread.setDaemon(true);
-              return thread;
-            });
+        Executors.newCachedThreadPool(task -> {
+          Thread thread = new Thread(task, "console-background");
+          thread.setDaemon(true);
+          return thread;
+        });
     app = new App(setup.clock(), setup.traits().ascii());
     app.showProgress(ActivityText::lines);
     session =
@@ -128,14 +127,12 @@ public final class ConsoleProgram {
     PrintStream nowhere =
         new PrintStream(java.io.OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
     System.setErr(nowhere);
-    Thread.setDefaultUncaughtExceptionHandler(
-        (thread, failure) -> {
-          DebugLog.failure("the thread", failure);
-          app.post(
-              () -> {
-                throw new IllegalStateException("a thread of the console died", failure);
-              });
-        });
+    Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
+      DebugLog.failure("the thread", failure);
+      app.post(() -> {
+        throw new IllegalStateException("a thread of the console died", failure);
+      });
+    });
     setup.job().onContinue(app::resume);
     setup.job().onStop(() -> app.post(app::suspend));
     InputStream keyboard = new FileInputStream(FileDescriptor.in);
@@ -236,20 +233,16 @@ public final class ConsoleProgram {
     session
         .resume()
         .flush()
-        .ifPresent(
-            problem ->
-                onTerminal(
-                    () -> shell.println(Sanitizer.printable(problem, setup.traits().ascii()))));
+        .ifPresent(problem ->
+            onTerminal(() -> shell.println(Sanitizer.printable(problem, setup.traits().ascii()))));
     background.shutdownNow();
     // What was interrupted writes down how far it came.
     awaitOperations(Duration.ofSeconds(1));
     if (session.hasResult()) {
       boolean ascii = setup.traits().ascii();
-      onTerminal(
-          () ->
-              Stream.concat(
-                      session.elections().brief().stream(), session.checks().summary().stream())
-                  .forEach(line -> shell.println(Sanitizer.printable(line, ascii))));
+      onTerminal(() ->
+          Stream.concat(session.elections().brief().stream(), session.checks().summary().stream())
+              .forEach(line -> shell.println(Sanitizer.printable(line, ascii))));
     }
     session.progress().close();
     session.readers().cleanUp();

@@ -75,11 +75,10 @@ final class DiagnosisPane {
           .get()
           .controllers()
           .filter(quorum -> !quorum.missing().isEmpty())
-          .ifPresent(
-              quorum -> {
-                lines.add(QuorumText.summary(quorum));
-                lines.addAll(QuorumText.missing(quorum, quorum.missing()));
-              });
+          .ifPresent(quorum -> {
+            lines.add(QuorumText.summary(quorum));
+            lines.addAll(QuorumText.missing(quorum, quorum.missing()));
+          });
     } else {
       if (lines.isEmpty()) {
         lines.add(session.address().isEmpty() ? StartText.NO_CLUSTER : StatusText.NO_METADATA);

@@ -87,11 +87,10 @@ final class LeaderScreen extends Screen {
     decisions.forEach(decision -> state.leader(decision).ifPresent(leaders::add));
     return leaders.stream()
         .min(
-            Comparator.comparingLong(
-                broker ->
-                    possible(broker).isEmpty()
-                        ? Long.MAX_VALUE
-                        : totalLoss(broker).lost().orElse(Long.MAX_VALUE)))
+            Comparator.comparingLong(broker ->
+                possible(broker).isEmpty()
+                    ? Long.MAX_VALUE
+                    : totalLoss(broker).lost().orElse(Long.MAX_VALUE)))
         .orElse(-1);
   }
 

@@ -375,11 +375,10 @@ final class MainScreen extends Screen {
 
   @Override
   public void paste(String text) {
-    filter.ifPresent(
-        line -> {
-          line.append(text);
-          table.filter(line.text());
-        });
+    filter.ifPresent(line -> {
+      line.append(text);
+      table.filter(line.text());
+    });
   }
 
   @Override

@@ -105,9 +105,8 @@ final class PartitionGroup {
       }
       parts =
           examples.stream()
-              .map(
-                  entry ->
-                      new Part(profiles.get(entry.profile), entry.decision, counts[entry.profile]))
+              .map(entry ->
+                  new Part(profiles.get(entry.profile), entry.decision, counts[entry.profile]))
               .toList();
     }
     return parts;

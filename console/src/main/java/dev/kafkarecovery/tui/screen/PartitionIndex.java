@@ -105,23 +105,22 @@ final class PartitionIndex {
         Stream.concat(
                 state.decisions().stream(),
                 state.elections().recovered().stream().map(RecoveredPartition::decision))
-            .map(
-                decision -> {
-                  DataLoss loss = state.loss(decision);
-                  int topic =
-                      topicIds.computeIfAbsent(
-                          decision.id().topic(),
-                          name -> {
-                            topics.add(name);
-                            return topics.size() - 1;
-                          });
-                  return new Entry(
-                      decision,
-                      profile(state, decision, loss, profileIds),
-                      topic,
-                      numbers.computeIfAbsent(decision.id().partition(), String::valueOf),
-                      loss);
-                })
+            .map(decision -> {
+              DataLoss loss = state.loss(decision);
+              int topic =
+                  topicIds.computeIfAbsent(
+                      decision.id().topic(),
+                      name -> {
+                        topics.add(name);
+                        return topics.size() - 1;
+                      });
+              return new Entry(
+                  decision,
+                  profile(state, decision, loss, profileIds),
+                  topic,
+                  numbers.computeIfAbsent(decision.id().partition(), String::valueOf),
+                  loss);
+            })
             .toArray(Entry[]::new);
     prefixes =
         topics.stream().map(topic -> topic.toLowerCase(Locale.ROOT) + "-").toArray(String[]::new);

@@ -164,11 +164,10 @@ final class PartitionTable {
     groups = group(view, index.matching(filter, order));
     if (order != PartitionIndex.Order.NAME) {
       groups.sort(
-          Comparator.comparingLong(
-              group ->
-                  group.key().online()
-                      ? 1
-                      : order == PartitionIndex.Order.LOSS ? -group.truncated() : -group.size()));
+          Comparator.comparingLong(group ->
+              group.key().online()
+                  ? 1
+                  : order == PartitionIndex.Order.LOSS ? -group.truncated() : -group.size()));
     }
     arrange();
   }
@@ -324,11 +323,10 @@ final class PartitionTable {
 
   /** Shows all of the group under the cursor, or nothing of it if all is shown. */
   void toggleOpen() {
-    cursor.ifPresent(
-        row -> {
-          opened.put(row.group().key(), rows.shown(position) < row.group().entries().size());
-          arrange();
-        });
+    cursor.ifPresent(row -> {
+      opened.put(row.group().key(), rows.shown(position) < row.group().entries().size());
+      arrange();
+    });
   }
 
   /** The row under the cursor; empty in an empty table. */
@@ -399,11 +397,10 @@ final class PartitionTable {
       return selection.count(wanted);
     }
     return cursor
-        .map(
-            row ->
-                row.entry()
-                    .map(entry -> wanted.test(index.profiles().get(entry.profile)) ? 1 : 0)
-                    .orElseGet(() -> row.group().count(wanted)))
+        .map(row ->
+            row.entry()
+                .map(entry -> wanted.test(index.profiles().get(entry.profile)) ? 1 : 0)
+                .orElseGet(() -> row.group().count(wanted)))
         .orElse(0);
   }
 }

@@ -159,18 +159,17 @@ final class ProgressMonitor {
     return state
         .snapshot()
         .filter(last -> !state.withoutCluster())
-        .orElseGet(
-            () ->
-                new ClusterSnapshot(
-                    "",
-                    app.clock().instant(),
-                    absent,
-                    0,
-                    List.of(),
-                    List.of(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty()));
+        .orElseGet(() ->
+            new ClusterSnapshot(
+                "",
+                app.clock().instant(),
+                absent,
+                0,
+                List.of(),
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty()));
   }
 
   void see(ClusterSnapshot snapshot) {
@@ -209,12 +208,11 @@ final class ProgressMonitor {
   private void take(Map<Integer, BrokerRecovery> latest) {
     earlier
         .keySet()
-        .removeIf(
-            id ->
-                absent.stream().noneMatch(broker -> broker.id() == id)
-                    || Optional.ofNullable(latest.get(id))
-                        .filter(node -> !node.start().pending())
-                        .isPresent());
+        .removeIf(id ->
+            absent.stream().noneMatch(broker -> broker.id() == id)
+                || Optional.ofNullable(latest.get(id))
+                    .filter(node -> !node.start().pending())
+                    .isPresent());
     Map<Integer, BrokerRecovery> all = new TreeMap<>(latest);
     all.putAll(earlier);
     state
@@ -266,11 +264,10 @@ final class ProgressMonitor {
             "",
             "set a source: a shell, a broker's log, JMX or an exporter",
             () -> editSources(onlyShell))
-        .unless(
-            () ->
-                sources.editor().isEmpty()
-                    ? Optional.of("A saved snapshot has no log recovery progress.")
-                    : Optional.empty());
+        .unless(() ->
+            sources.editor().isEmpty()
+                ? Optional.of("A saved snapshot has no log recovery progress.")
+                : Optional.empty());
   }
 
   void close() {

@@ -236,9 +236,8 @@ final class ProgressSourceScreen extends Screen {
     int width = Math.min(WIDTH, canvas.width()) - 4;
     List<Line> lines =
         text.stream()
-            .flatMap(
-                line ->
-                    Text.wrap(line.text(), width).stream().map(part -> new Line(part, line.role())))
+            .flatMap(line ->
+                Text.wrap(line.text(), width).stream().map(part -> new Line(part, line.role())))
             .toList();
     int top = working.isPresent() ? 0 : 2;
     Canvas inside =
@@ -265,10 +264,9 @@ final class ProgressSourceScreen extends Screen {
             .matcher(typed)
             .results()
             .map(id -> new Broker(Integer.parseInt(id.group(1)), "", 0, "", Broker.State.FENCED))
-            .filter(
-                broker ->
-                    clusterId.isEmpty()
-                        && brokers.stream().noneMatch(known -> known.id() == broker.id()));
+            .filter(broker ->
+                clusterId.isEmpty()
+                    && brokers.stream().noneMatch(known -> known.id() == broker.id()));
     return Stream.concat(brokers.stream(), named).toList();
   }
 }

@@ -72,11 +72,10 @@ public final class QuorumSteps {
             inTrouble || unfinished() ? "quorum" : "",
             "the next step that brings back the KRaft quorum, or a voter",
             this::open)
-        .unless(
-            () ->
-                guide.isEmpty()
-                    ? Optional.of("A saved snapshot has no nodes to read.")
-                    : Optional.empty());
+        .unless(() ->
+            guide.isEmpty()
+                ? Optional.of("A saved snapshot has no nodes to read.")
+                : Optional.empty());
   }
 
   /** Whether a rebuild has begun, whose steps come before those of the main screen. */
@@ -120,13 +119,12 @@ public final class QuorumSteps {
   }
 
   private Optional<QuorumStepText> text() {
-    return advice.map(
-        known ->
-            new QuorumStepText(
-                known,
-                Optional.of(session.state().advice()),
-                session.options(),
-                /* inConsole= */ true));
+    return advice.map(known ->
+        new QuorumStepText(
+            known,
+            Optional.of(session.state().advice()),
+            session.options(),
+            /* inConsole= */ true));
   }
 
   private List<AdviceLine> lines() {

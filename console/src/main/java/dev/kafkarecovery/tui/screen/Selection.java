@@ -39,10 +39,9 @@ final class Selection {
       unused =
           set(
               index.all().stream()
-                  .filter(
-                      entry ->
-                          index.profiles().get(entry.profile).offline()
-                              && wanted.contains(entry.decision.id()))
+                  .filter(entry ->
+                      index.profiles().get(entry.profile).offline()
+                          && wanted.contains(entry.decision.id()))
                   .toList(),
               /* selected= */ true);
     }

@@ -210,11 +210,10 @@ final class TableCells {
     }
     Instant now = state.snapshot().orElseThrow().takenAt();
     return LostWrites.before(now, decision.partition(), leader.getAsInt(), loss)
-        .map(
-            writes ->
-                new Cell(
-                    "after " + Words.time(writes.after(), now) + (writes.orEarlier() ? "?" : ""),
-                    Role.LOSS))
+        .map(writes ->
+            new Cell(
+                "after " + Words.time(writes.after(), now) + (writes.orEarlier() ? "?" : ""),
+                Role.LOSS))
         .orElseGet(() -> loss(/* noLeader= */ false, loss));
   }
 
@@ -228,11 +227,10 @@ final class TableCells {
         state
             .elections()
             .recovered(id)
-            .map(
-                led ->
-                    led.alarm()
-                        ? new Cell("▲ " + led.how(), Role.LOSS)
-                        : new Cell(led.how(), Role.DONE));
+            .map(led ->
+                led.alarm()
+                    ? new Cell("▲ " + led.how(), Role.LOSS)
+                    : new Cell(led.how(), Role.DONE));
     return Cells.across(row, name, outcome.stream().toList(), Cell.EMPTY, Cell.EMPTY);
   }
 

@@ -105,11 +105,10 @@ final class Watcher implements Runnable {
   private ClusterSnapshot known(ClusterSnapshot seen) {
     return seen.with(
         seen.partitions().stream()
-            .map(
-                partition -> {
-                  PartitionState before = offline.get(partition.id());
-                  return before != null && before.equals(partition) ? before : partition;
-                })
+            .map(partition -> {
+              PartitionState before = offline.get(partition.id());
+              return before != null && before.equals(partition) ? before : partition;
+            })
             .toList());
   }
 }

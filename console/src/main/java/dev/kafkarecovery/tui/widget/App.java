@@ -134,11 +134,10 @@ public final class App {
   /** Takes what was typed. From any thread. */
   public void typed(Input input) {
     long now = System.nanoTime();
-    post(
-        () -> {
-          typed = true;
-          take(input, now);
-        });
+    post(() -> {
+      typed = true;
+      take(input, now);
+    });
   }
 
   /** The window has another size, or somebody else wrote on it. From any thread. */

@@ -45,11 +45,10 @@ public final class ChecklistScreen extends Screen {
                   app.close(this);
                   done.accept(leftOut);
                 })
-            .unless(
-                () ->
-                    leftOut.size() < names.size()
-                        ? Optional.empty()
-                        : Optional.of("Include at least one.")),
+            .unless(() ->
+                leftOut.size() < names.size()
+                    ? Optional.empty()
+                    : Optional.of("Include at least one.")),
         Binding.move(Key.Kind.DOWN, () -> cursor = Math.min(names.size() - 1, cursor + 1))
             .or(Key.of('j')),
         Binding.move(Key.Kind.UP, () -> cursor = Math.max(0, cursor - 1)).or(Key.of('k')),

@@ -94,9 +94,8 @@ public final class Copying {
       super(
           app,
           () -> "",
-          once(
-              width ->
-                  text.stream().flatMap(line -> line.wrap(width).stream()).map(Line::of).toList()));
+          once(width ->
+              text.stream().flatMap(line -> line.wrap(width).stream()).map(Line::of).toList()));
       this.app = app;
       this.text = text.stream().map(Paragraph::text).toList();
     }

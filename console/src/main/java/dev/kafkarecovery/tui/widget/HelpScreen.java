@@ -40,11 +40,10 @@ public final class HelpScreen {
     }
     lines.add(TextScreen.Line.of(Text.left("↑ ↓ pgup pgdn", KEYS) + "move; also k j home end"));
     WORDS.forEach(words -> lines.add(new TextScreen.Line(words, Role.DIM)));
-    others.forEach(
-        (name, keys) -> {
-          lines.add(new TextScreen.Line(name, Role.STRONG));
-          keys.forEach((key, help) -> lines.addAll(entry(key.shown(), help, width)));
-        });
+    others.forEach((name, keys) -> {
+      lines.add(new TextScreen.Line(name, Role.STRONG));
+      keys.forEach((key, help) -> lines.addAll(entry(key.shown(), help, width)));
+    });
     return lines;
   }
 

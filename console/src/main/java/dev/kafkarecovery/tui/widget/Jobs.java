@@ -45,20 +45,19 @@ public final class Jobs {
   /** Exactly one of the two is called, unless the job is interrupted. */
   public <T> void start(Task<T> task, Consumer<T> done, Consumer<RuntimeException> failed) {
     active.incrementAndGet();
-    threads.execute(
-        () -> {
-          try {
-            T result = task.run();
-            post(() -> done.accept(result));
-          } catch (RuntimeException e) {
-            DebugLog.failure("a background job", e);
-            post(() -> failed.accept(e));
-          } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-          } finally {
-            active.decrementAndGet();
-          }
-        });
+    threads.execute(() -> {
+      try {
+        T result = task.run();
+        post(() -> done.accept(result));
+      } catch (RuntimeException e) {
+        DebugLog.failure("a background job", e);
+        post(() -> failed.accept(e));
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      } finally {
+        active.decrementAndGet();
+      }
+    });
   }
 
   /** Has a job's news taken in, in order. From any thread. */

@@ -105,12 +105,11 @@ class ConsoleRig implements Display {
   String clipboard = "";
 
   private final ExecutorService threads =
-      Executors.newCachedThreadPool(
-          task -> {
-            Thread thread = new Thread(task, "console-background");
-            thread.setDaemon(true);
-            return thread;
-          });
+      Executors.newCachedThreadPool(task -> {
+        Thread thread = new Thread(task, "console-background");
+        thread.setDaemon(true);
+        return thread;
+      });
 
   /** Jobs that were started while they are {@link #hold held}. */
   private final List<Runnable> waiting = new ArrayList<>();
@@ -175,10 +174,9 @@ class ConsoleRig implements Display {
                             .preferring(created(journal)),
                         id),
                     Optional.of(readOnly).filter(why -> !why.isEmpty()).or(() -> readOnlyById),
-                    salvage.map(
-                        directory ->
-                            new SalvageTarget(
-                                directory, /* folderPerRun= */ true, /* bestEffort= */ false)),
+                    salvage.map(directory ->
+                        new SalvageTarget(
+                            directory, /* folderPerRun= */ true, /* bestEffort= */ false)),
                     ExecutionSettings.DEFAULT,
                     ElectionSources.NONE),
             new ProgressSources() {
@@ -326,13 +324,11 @@ class ConsoleRig implements Display {
   }
 
   private void see(Watcher.Refresh refresh) {
-    app.post(
-        () -> {
-          session.trouble(Optional.empty());
-          session.see(
-              new Watcher.Refresh(large(refresh.snapshot()), refresh.led(), refresh.resumed()));
-          takeRecovery();
-        });
+    app.post(() -> {
+      session.trouble(Optional.empty());
+      session.see(new Watcher.Refresh(large(refresh.snapshot()), refresh.led(), refresh.resumed()));
+      takeRecovery();
+    });
     Thread.currentThread().interrupt();
   }
 
@@ -345,11 +341,10 @@ class ConsoleRig implements Display {
   }
 
   private void fail(ClusterException trouble) {
-    app.post(
-        () -> {
-          session.trouble(Optional.of(trouble));
-          takeRecovery();
-        });
+    app.post(() -> {
+      session.trouble(Optional.of(trouble));
+      takeRecovery();
+    });
     Thread.currentThread().interrupt();
   }
 
@@ -361,17 +356,16 @@ class ConsoleRig implements Display {
         seen.clusterId(),
         seen.takenAt(),
         seen.brokers().stream()
-            .map(
-                one ->
-                    new Broker(
-                        one.id(),
-                        one.host(),
-                        one.port(),
-                        "rack-" + (char) ('a' + one.id() % 3),
-                        one.state(),
-                        one.logDirs(),
-                        one.unreachable(),
-                        one.uptime()))
+            .map(one ->
+                new Broker(
+                    one.id(),
+                    one.host(),
+                    one.port(),
+                    "rack-" + (char) ('a' + one.id() % 3),
+                    one.state(),
+                    one.logDirs(),
+                    one.unreachable(),
+                    one.uptime()))
             .toList(),
         104_216,
         seen.partitions(),
@@ -455,10 +449,9 @@ class ConsoleRig implements Display {
   }
 
   private void loop() throws InterruptedException {
-    app.post(
-        () -> {
-          throw new Pause();
-        });
+    app.post(() -> {
+      throw new Pause();
+    });
     try {
       status = OptionalInt.of(app.run(this));
     } catch (Pause pause) {

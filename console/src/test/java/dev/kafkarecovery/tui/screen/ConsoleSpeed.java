@@ -46,11 +46,10 @@ final class ConsoleSpeed extends ConsoleRig {
   /** Arguments: how many partitions, and the file for the figures. The journal goes beside it. */
   public static void main(String[] arguments) throws Exception {
     ConsoleSpeed speed = new ConsoleSpeed(Path.of(arguments[1]).toAbsolutePath().getParent());
-    speed.loop.setUncaughtExceptionHandler(
-        (thread, failure) -> {
-          failure.printStackTrace();
-          System.exit(1);
-        });
+    speed.loop.setUncaughtExceptionHandler((thread, failure) -> {
+      failure.printStackTrace();
+      System.exit(1);
+    });
     speed.loop.start();
     Runnable refresh = speed.refresh(Integer.parseInt(arguments[0]));
     speed.measure("first snapshot", 1, refresh);

@@ -35,9 +35,8 @@ public final class DiagnosisScenes {
   public static ClusterSnapshot withoutController(Contact... contacts) {
     List<Quorum.Voter> voters =
         IntStream.rangeClosed(1, contacts.length)
-            .mapToObj(
-                id ->
-                    new Quorum.Voter(OptionalInt.of(id), "kafka-" + id + ":9093", contacts[id - 1]))
+            .mapToObj(id ->
+                new Quorum.Voter(OptionalInt.of(id), "kafka-" + id + ":9093", contacts[id - 1]))
             .toList();
     List<MetadataLog> logs =
         List.of(

@@ -140,14 +140,12 @@ class GoldenScreensTest {
     }
     places.get("Main screen").put(Key.of('R'), ReaderStep.HELP);
     ReviewKey.byReview()
-        .forEach(
-            (review, keys) ->
-                places.computeIfAbsent(review, any -> new LinkedHashMap<>()).putAll(keys));
-    places.forEach(
-        (place, keys) -> {
-          page.append("\n## %s\n\n| Key | Action |\n| --- | --- |\n".formatted(place));
-          keys.forEach((key, help) -> page.append("| `%s` | %s |\n".formatted(key.shown(), help)));
-        });
+        .forEach((review, keys) ->
+            places.computeIfAbsent(review, any -> new LinkedHashMap<>()).putAll(keys));
+    places.forEach((place, keys) -> {
+      page.append("\n## %s\n\n| Key | Action |\n| --- | --- |\n".formatted(place));
+      keys.forEach((key, help) -> page.append("| `%s` | %s |\n".formatted(key.shown(), help)));
+    });
     Golden.check("docs/reference/%s.md", "keys", page.toString());
   }
 }

@@ -65,10 +65,9 @@ final class PartitionTableTest {
   void filter_leaves_the_partitions_whose_names_contain_every_word(String filter) {
     List<Decision> expected =
         state.decisions().stream()
-            .filter(
-                one ->
-                    Stream.of(filter.toLowerCase(Locale.ROOT).split(" "))
-                        .allMatch(one.id().toString().toLowerCase(Locale.ROOT)::contains))
+            .filter(one ->
+                Stream.of(filter.toLowerCase(Locale.ROOT).split(" "))
+                    .allMatch(one.id().toString().toLowerCase(Locale.ROOT)::contains))
             .toList();
     table.filter(filter);
     assertThat(table.rows().stream().flatMap(row -> row.partition().stream()))

@@ -30,32 +30,30 @@ enum Scene {
   GROUP("@102 was last", "enter", "@ledger-3"),
   PARTITION("@ledger-0", "enter"),
   DISKS(Scene::readDisks),
-  DISK_PARTITION(
-      console -> {
-        readDisks(console);
-        console.press("/", "orders", "enter", "end");
-      }),
+  DISK_PARTITION(console -> {
+    readDisks(console);
+    console.press("/", "orders", "enter", "end");
+  }),
   BY_TOPIC("v"),
   NO_GROUPS("v", "v", "t"),
   BY_SIZE("t", "t"),
   RECOVERY(console -> recovery(console).press("@payments.ledger-0")),
   WAIT_OR_ELECT(console -> recovery(console).press("v")),
-  LAST_SEEN(
-      console -> {
-        console
-            .atNight()
-            .press(
-                "@104 was last",
-                "e",
-                "^u",
-                console.journal.resolveSibling("plan.json").toString(),
-                "enter");
+  LAST_SEEN(console -> {
+    console
+        .atNight()
+        .press(
+            "@104 was last",
+            "e",
+            "^u",
+            console.journal.resolveSibling("plan.json").toString(),
+            "enter");
 
-        console.cluster.freeze(103);
-        console.now = console.now.plusSeconds(40);
-        console.refresh();
-        console.press("@audit-0");
-      }),
+    console.cluster.freeze(103);
+    console.now = console.now.plusSeconds(40);
+    console.refresh();
+    console.press("@audit-0");
+  }),
   OTHER_LEADER("@ledger-0", "o", "up", "up"),
   OTHER_LEADER_OF_GROUP("@104 was last", "o"),
   OVERRIDE_REASON("@ledger-0", "o", "up", "up", "enter", "n"),
@@ -65,29 +63,25 @@ enum Scene {
   BROKER_LOST("@106 was last", "b", " ", "enter"),
   BEGIN_ANEW("/", "archive", "enter", "b", "enter", "b", "enter", " ", "c"),
   REVIEW_WITHOUT_LOSS("c"),
-  REVIEW_WITH_LOSS(
-      console -> {
-        console.salvage = Optional.of(Path.of("/var/lib/salvage"));
-        console.cluster.commit(
-            new AffectedClients(
-                Map.of(
-                    new TopicPartition("payments.ledger", 3), Map.of("ledger-audit", 8_790_377L)),
-                Map.of(),
-                /* complete= */ true,
-                Map.of()));
-        console.atNight().press(" ", "@102 was last", " ", "c");
-      }),
-  ELECTING(
-      console -> {
-        console.atNight().press("c");
-        console.hold();
-        console.press("y");
-      }),
-  REPORT(
-      console -> {
-        electOneInVain(console);
-        console.press("l");
-      }),
+  REVIEW_WITH_LOSS(console -> {
+    console.salvage = Optional.of(Path.of("/var/lib/salvage"));
+    console.cluster.commit(
+        new AffectedClients(
+            Map.of(new TopicPartition("payments.ledger", 3), Map.of("ledger-audit", 8_790_377L)),
+            Map.of(),
+            /* complete= */ true,
+            Map.of()));
+    console.atNight().press(" ", "@102 was last", " ", "c");
+  }),
+  ELECTING(console -> {
+    console.atNight().press("c");
+    console.hold();
+    console.press("y");
+  }),
+  REPORT(console -> {
+    electOneInVain(console);
+    console.press("l");
+  }),
   FAILED(Scene::electOneInVain),
   FILTER("/", "ledger"),
   NOTHING_FOUND("/", "ledgre"),
@@ -97,41 +91,36 @@ enum Scene {
   QUIT("@102 was last", "o", "up", "up", "enter", "q"),
   CONNECTING(console -> {}),
   NOT_CONNECTED(console -> loseConnection(console)),
-  STALE(
-      console -> {
-        console.atNight();
-        console.now = console.now.plusSeconds(75);
-        loseConnection(console);
-      }),
+  STALE(console -> {
+    console.atNight();
+    console.now = console.now.plusSeconds(75);
+    loseConnection(console);
+  }),
   SAVED(console -> console.atNight().press("@102 was last", " ", "c")),
   READ_ONLY(console -> console.atNight().press("c")),
   REPAIRS(Scene::electWithTwoLost),
-  REPAIR_REVIEW(
-      console -> {
-        electWithTwoLost(console);
-        console.press("down", "c", "y");
-      }),
-  REPAIRED(
-      console -> {
-        electWithTwoLost(console);
-        console.press("down", "c", "y", "lower 2", "enter", "c", "y", "c", "abort 1", "enter");
-      }),
+  REPAIR_REVIEW(console -> {
+    electWithTwoLost(console);
+    console.press("down", "c", "y");
+  }),
+  REPAIRED(console -> {
+    electWithTwoLost(console);
+    console.press("down", "c", "y", "lower 2", "enter", "c", "y", "c", "abort 1", "enter");
+  }),
   ALL_LED(console -> console.refresh()),
-  NO_CONTROLLER(
-      console -> {
-        console.gaps.add(
-            new MissingEvidence(MissingEvidence.Kind.CONTROLLER, "", "no response within 5 s"));
-        console.gaps.add(new MissingEvidence(MissingEvidence.Kind.HIDDEN_TOPICS, "", ""));
-        console.refresh();
-      }),
-  LED_AGAIN(
-      console -> {
-        console.atNight().press("c", "y", "escape");
-        comeBack(console, 0, "39:8789000 40:8789400");
-        comeBack(console, 1, "39:8788000");
-        console.refresh();
-        console.press("@ledger-1");
-      });
+  NO_CONTROLLER(console -> {
+    console.gaps.add(
+        new MissingEvidence(MissingEvidence.Kind.CONTROLLER, "", "no response within 5 s"));
+    console.gaps.add(new MissingEvidence(MissingEvidence.Kind.HIDDEN_TOPICS, "", ""));
+    console.refresh();
+  }),
+  LED_AGAIN(console -> {
+    console.atNight().press("c", "y", "escape");
+    comeBack(console, 0, "39:8789000 40:8789400");
+    comeBack(console, 1, "39:8788000");
+    console.refresh();
+    console.press("@ledger-1");
+  });
 
   private final Consumer<ConsoleRig> script;
 
@@ -263,10 +252,9 @@ enum Scene {
             : this == READ_ONLY || this == QUIT ? "Started with --read-only." : "";
     // Nothing is resumed from an earlier scene.
     Stream.of("plan.json", "journal.jsonl", ".journal.jsonl.end")
-        .forEach(
-            name -> {
-              var unused = folder.resolve(name).toFile().delete();
-            });
+        .forEach(name -> {
+          var unused = folder.resolve(name).toFile().delete();
+        });
     ConsoleRig console = new ConsoleRig(folder, this != SAVED, readOnly, ascii);
     script.accept(console);
     return console;

@@ -143,35 +143,33 @@ public final class ApplicationCheck implements Check {
     }
     List<StreamsState> streams = new ArrayList<>();
     streamsApplications(evidence, losses)
-        .forEach(
-            (name, own) -> {
-              if (mustWait(name, own, evidence, losses, found)) {
-                waiting.addAll(own);
-                repeats.remove(name);
-                return;
-              }
-              List<Recognition> cut =
-                  own.stream()
-                      .filter(recognition -> !losses.diverged(recognition.topic()).isEmpty())
-                      .toList();
-              StreamsState application =
-                  StreamsState.of(
-                      name,
-                      cut,
-                      used(name, own, evidence),
-                      evidence,
-                      losses,
-                      Optional.ofNullable(repeats.get(name)));
-              if (application.advice() != StreamsState.Advice.SKIP_INPUT) {
-                // Its state lacks the results of the restored records, so a skip would lose them.
-                repeats.remove(name);
-              }
-              boolean unaffected =
-                  cut.isEmpty() && application.advice() == StreamsState.Advice.START;
-              if (!unaffected && !ledger.done(application.subject())) {
-                streams.add(application);
-              }
-            });
+        .forEach((name, own) -> {
+          if (mustWait(name, own, evidence, losses, found)) {
+            waiting.addAll(own);
+            repeats.remove(name);
+            return;
+          }
+          List<Recognition> cut =
+              own.stream()
+                  .filter(recognition -> !losses.diverged(recognition.topic()).isEmpty())
+                  .toList();
+          StreamsState application =
+              StreamsState.of(
+                  name,
+                  cut,
+                  used(name, own, evidence),
+                  evidence,
+                  losses,
+                  Optional.ofNullable(repeats.get(name)));
+          if (application.advice() != StreamsState.Advice.SKIP_INPUT) {
+            // Its state lacks the results of the restored records, so a skip would lose them.
+            repeats.remove(name);
+          }
+          boolean unaffected = cut.isEmpty() && application.advice() == StreamsState.Advice.START;
+          if (!unaffected && !ledger.done(application.subject())) {
+            streams.add(application);
+          }
+        });
     List<Position> positions = positions(evidence, losses);
     positions.removeIf(position -> ledger.done(position.subject()));
     List<Rewind> skips =
@@ -243,11 +241,10 @@ public final class ApplicationCheck implements Check {
             && losses.onlyWithheld(name)
             && !losses.mayBeIncomplete()
             && losses.topics().stream()
-                .allMatch(
-                    other ->
-                        topics.recognized().containsKey(other)
-                            ? isBookkeepingOrWhole(other, losses)
-                            : !losses.open(other) && !losses.missing(other));
+                .allMatch(other ->
+                    topics.recognized().containsKey(other)
+                        ? isBookkeepingOrWhole(other, losses)
+                        : !losses.open(other) && !losses.missing(other));
     LostChanges changes =
         topics
             .changes()
@@ -276,11 +273,10 @@ public final class ApplicationCheck implements Check {
     }
     applications
         .entrySet()
-        .removeIf(
-            entry ->
-                !StreamsState.commitsLost(entry.getKey(), evidence)
-                    && Collections.disjoint(
-                        affected, used(entry.getKey(), entry.getValue(), evidence)));
+        .removeIf(entry ->
+            !StreamsState.commitsLost(entry.getKey(), evidence)
+                && Collections.disjoint(
+                    affected, used(entry.getKey(), entry.getValue(), evidence)));
     return applications;
   }
 

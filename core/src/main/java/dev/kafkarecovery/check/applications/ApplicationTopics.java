@@ -100,14 +100,13 @@ record ApplicationTopics(
         found.unread.add(topic);
         // Without partitions, no leader is asked.
         info =
-            info.map(
-                known ->
-                    new TopicClient.TopicInfo(
-                        known.topicId(),
-                        List.of(),
-                        known.config(),
-                        known.denied(),
-                        known.capsMinIsr()));
+            info.map(known ->
+                new TopicClient.TopicInfo(
+                    known.topicId(),
+                    List.of(),
+                    known.config(),
+                    known.denied(),
+                    known.capsMinIsr()));
       }
       Recognition guess = recognizer.recognize(topic, info, evidence.groups());
       if (info.isPresent()
@@ -159,10 +158,9 @@ record ApplicationTopics(
         .map(TopicPartition::topic)
         .filter(TopicApplication::mayBeListedIn)
         .sorted(
-            Comparator.comparing(
-                    (String topic) ->
-                        !TopicKind.CONNECT_STATUS.isUsualName(topic)
-                            && !TopicKind.MIRROR_OFFSET_SYNCS.isUsualName(topic))
+            Comparator.comparing((String topic) ->
+                    !TopicKind.CONNECT_STATUS.isUsualName(topic)
+                        && !TopicKind.MIRROR_OFFSET_SYNCS.isUsualName(topic))
                 .thenComparing(Comparator.naturalOrder()))
         .toList();
   }

@@ -66,11 +66,10 @@ final class RereadingGroupSearch {
         long divergence = losses.divergence(partition.orElseThrow());
         boolean movedPast =
             own.stream()
-                .anyMatch(
-                    reset ->
-                        reset.to() > reset.from()
-                            && reset.from() == divergence
-                            && group.commit(id).offset() >= reset.to());
+                .anyMatch(reset ->
+                    reset.to() > reset.from()
+                        && reset.from() == divergence
+                        && group.commit(id).offset() >= reset.to());
         boolean neverRead =
             own.isEmpty() && neverRead(group, partition.get(), divergence, evidence.history());
         if (!movedPast && !neverRead) {

@@ -85,10 +85,9 @@ public final class BrokerCheck implements Check {
     // Such a leader may be healthy, and the refusal another broker's.
     boolean unreached =
         leaders.stream()
-            .allMatch(
-                leader ->
-                    sameAddress.stream()
-                        .anyMatch(broker -> broker.id() == leader.partition().leader()));
+            .allMatch(leader ->
+                sameAddress.stream()
+                    .anyMatch(broker -> broker.id() == leader.partition().leader()));
     found.add(
         LEADERS_NOT_SERVING,
         leaders,

@@ -129,18 +129,16 @@ public final class CoordinatorRepair implements Repair {
         awaited.add(refresh.coordinator());
       }
     }
-    run.await(
-        () -> {
-          awaited.retainAll(run.cluster().groups(health, run.limit()).unavailable().keySet());
-          return awaited.isEmpty();
-        });
+    run.await(() -> {
+      awaited.retainAll(run.cluster().groups(health, run.limit()).unavailable().keySet());
+      return awaited.isEmpty();
+    });
     List<RepairResult> results = new ArrayList<>();
-    sent.forEach(
-        (refresh, answer) -> {
-          RepairResult change = RepairResult.planned(refresh);
-          boolean current = answer.taken() && !awaited.contains(refresh.coordinator());
-          results.add(current ? change.done() : RepairRun.notInPlace(change, answer));
-        });
+    sent.forEach((refresh, answer) -> {
+      RepairResult change = RepairResult.planned(refresh);
+      boolean current = answer.taken() && !awaited.contains(refresh.coordinator());
+      results.add(current ? change.done() : RepairRun.notInPlace(change, answer));
+    });
     run.report(results, List.of());
   }
 }

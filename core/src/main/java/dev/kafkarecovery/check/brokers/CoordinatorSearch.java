@@ -51,12 +51,11 @@ final class CoordinatorSearch {
     ClusterHealth health = evidence.health();
     Map<PartitionHealth, CoordinatorFault> faults = faults(evidence);
     Set<Load> failed = new HashSet<>();
-    faults.forEach(
-        (partition, fault) -> {
-          if (fault == CoordinatorFault.NOT_LOADED) {
-            failed.add(new Load(partition));
-          }
-        });
+    faults.forEach((partition, fault) -> {
+      if (fault == CoordinatorFault.NOT_LOADED) {
+        failed.add(new Load(partition));
+      }
+    });
     corruptOffsets.keySet().retainAll(failed);
     scanned.retainAll(failed);
     scan(
@@ -99,12 +98,11 @@ final class CoordinatorSearch {
     evidence
         .groups()
         .unavailable()
-        .forEach(
-            (id, fault) -> {
-              if (fault == CoordinatorFault.LOADING) {
-                loadingGroups.add(evidence.health().partition(id).orElseThrow().leader());
-              }
-            });
+        .forEach((id, fault) -> {
+          if (fault == CoordinatorFault.LOADING) {
+            loadingGroups.add(evidence.health().partition(id).orElseThrow().leader());
+          }
+        });
     Map<PartitionHealth, CoordinatorFault> faults = new LinkedHashMap<>();
     for (Map.Entry<TopicPartition, CoordinatorFault> entry : reported.entrySet()) {
       PartitionHealth partition = evidence.health().partition(entry.getKey()).orElseThrow();

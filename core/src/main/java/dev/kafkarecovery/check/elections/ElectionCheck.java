@@ -114,9 +114,8 @@ public final class ElectionCheck implements Check {
               .salvage()
               .segments(id)
               .map(IncidentEvent.Segments::nextLeader)
-              .filter(
-                  candidate ->
-                      candidate.isEmpty() || elected.isEmpty() || candidate.equals(elected))
+              .filter(candidate ->
+                  candidate.isEmpty() || elected.isEmpty() || candidate.equals(elected))
               .isPresent();
       if (tiered.contains(id.topic()) && !listed) {
         return true;
@@ -206,10 +205,9 @@ public final class ElectionCheck implements Check {
           unread.remove(Integer.valueOf(tail.broker()));
         }
       }
-      unread.removeIf(
-          broker ->
-              settled.contains(broker)
-                  || evidence.incident().salvage().collected(election.id(), broker));
+      unread.removeIf(broker ->
+          settled.contains(broker)
+              || evidence.incident().salvage().collected(election.id(), broker));
       if (!evidence.health().partition(election.id()).orElseThrow().offline()) {
         unread.forEach(
             broker -> brokers.computeIfAbsent(broker, any -> new ArrayList<>()).add(election.id()));
@@ -251,11 +249,10 @@ public final class ElectionCheck implements Check {
     for (PartitionHealth partition : evidence.health().topic(ClusterHealth.OFFSETS)) {
       boolean emptied =
           evidence.history().elections(partition).stream()
-              .anyMatch(
-                  election ->
-                      election.at().isAfter(since)
-                          && election.divergence().leaderEnd() == 0
-                          && !election.divergence().branches().isEmpty());
+              .anyMatch(election ->
+                  election.at().isAfter(since)
+                      && election.divergence().leaderEnd() == 0
+                      && !election.divergence().branches().isEmpty());
       if (emptied && !partition.offline()) {
         ids.add(partition.id());
       }
@@ -267,9 +264,8 @@ public final class ElectionCheck implements Check {
     Set<String> tiered = evidence.health().tieredTopics();
     return evidence
         .health()
-        .where(
-            partition ->
-                tiered.contains(partition.id().topic()) && evidence.history().diverged(partition))
+        .where(partition ->
+            tiered.contains(partition.id().topic()) && evidence.history().diverged(partition))
         .stream()
         .map(PartitionHealth::id)
         .toList();

@@ -97,11 +97,10 @@ final class CommitComparison {
     seen = history.seenAt(group.name(), partition.id(), commit.offset());
     beyondEnd = commit.offset() > log.endOffset();
     relevant = new ArrayList<>(history.withUnproven(partition));
-    relevant.removeIf(
-        election ->
-            election.origin() == Origin.UNPROVEN
-                && election.divergence().branches().stream()
-                    .noneMatch(branch -> branch.holds(commit.offset())));
+    relevant.removeIf(election ->
+        election.origin() == Origin.UNPROVEN
+            && election.divergence().branches().stream()
+                .noneMatch(branch -> branch.holds(commit.offset())));
     List<Election> elections = possiblyLaterElections(now);
     divergences = confirmed(elections);
     predates = beyondEnd || knownToPredate(elections, now);
@@ -161,9 +160,8 @@ final class CommitComparison {
   private Verdict byEpoch(int epoch, EpochEnd end) {
     List<Divergence> later =
         confirmed(relevant).stream()
-            .filter(
-                divergence ->
-                    divergence.epoch() >= epoch || divergence.epoch() == Divergence.NO_EPOCH)
+            .filter(divergence ->
+                divergence.epoch() >= epoch || divergence.epoch() == Divergence.NO_EPOCH)
             .toList();
     // If the leader lacks the epoch, its answer is only an upper bound.
     boolean lacksEpoch = end.epoch() != epoch;
@@ -289,11 +287,10 @@ final class CommitComparison {
     long to = Math.max(log.startOffset(), Math.min(offset, log.endOffset()));
     boolean lowestPossible =
         relevant.stream()
-            .anyMatch(
-                election ->
-                    election.origin() == Origin.NOT_LOCATED
-                        && election.divergence().lowest() == offset
-                        && offset < election.divergence().leaderEnd());
+            .anyMatch(election ->
+                election.origin() == Origin.NOT_LOCATED
+                    && election.divergence().lowest() == offset
+                    && offset < election.divergence().leaderEnd());
     boolean certain = certainty == Certainty.CERTAIN && !lowestPossible;
     boolean hasEffect = to < commit.offset() || (group.share() && !divergences.isEmpty());
     boolean kept = !certain && history.kept(group.name(), partition.id(), commit.offset());

@@ -108,13 +108,12 @@ final class LostCommitSearch {
         .topic(ClusterHealth.OFFSETS)
         .forEach(partition -> salvaged.commits(partition.id()).forEach(reads));
     List<RepairEvent> events = new ArrayList<>();
-    topics.forEach(
-        (group, read) -> {
-          RepairEvent.CommitsLost event = new RepairEvent.CommitsLost(group, read);
-          if (!history.affectedGroups().knows(event)) {
-            events.add(event);
-          }
-        });
+    topics.forEach((group, read) -> {
+      RepairEvent.CommitsLost event = new RepairEvent.CommitsLost(group, read);
+      if (!history.affectedGroups().knows(event)) {
+        events.add(event);
+      }
+    });
     return events;
   }
 

@@ -213,10 +213,9 @@ public final class OffsetsRepair implements Repair {
         run -> {
           run.report(
               changes.stream()
-                  .filter(
-                      result ->
-                          result.action() == Action.KEEP
-                              && result.status() == RepairResult.Status.PLANNED)
+                  .filter(result ->
+                      result.action() == Action.KEEP
+                          && result.status() == RepairResult.Status.PLANNED)
                   .map(RepairResult::done)
                   .toList(),
               kept);
@@ -260,36 +259,33 @@ public final class OffsetsRepair implements Repair {
       group.getValue().forEach(rewind -> sent.put(rewind, answer));
     }
     Map<Rewind, Long> seen = new HashMap<>();
-    run.await(
-        () -> {
-          Map<String, Map<TopicPartition, GroupCommit>> after = new HashMap<>();
-          run.cluster()
-              .groups(now.health(), run.limit())
-              .groups()
-              .forEach(group -> after.put(group.name(), group.commits()));
-          for (Rewind rewind : sent.keySet()) {
-            GroupCommit commit = after.getOrDefault(rewind.group(), Map.of()).get(rewind.id());
-            if (commit != null) {
-              seen.put(rewind, commit.offset());
-            }
-          }
-          // A commit whose reply was lost may still be on its way.
-          return sent.entrySet().stream()
-              .noneMatch(
-                  entry ->
-                      entry.getValue().status() == Answer.Status.UNKNOWN
-                          && seen.getOrDefault(entry.getKey(), -1L) != entry.getKey().to());
-        });
+    run.await(() -> {
+      Map<String, Map<TopicPartition, GroupCommit>> after = new HashMap<>();
+      run.cluster()
+          .groups(now.health(), run.limit())
+          .groups()
+          .forEach(group -> after.put(group.name(), group.commits()));
+      for (Rewind rewind : sent.keySet()) {
+        GroupCommit commit = after.getOrDefault(rewind.group(), Map.of()).get(rewind.id());
+        if (commit != null) {
+          seen.put(rewind, commit.offset());
+        }
+      }
+      // A commit whose reply was lost may still be on its way.
+      return sent.entrySet().stream()
+          .noneMatch(entry ->
+              entry.getValue().status() == Answer.Status.UNKNOWN
+                  && seen.getOrDefault(entry.getKey(), -1L) != entry.getKey().to());
+    });
     List<RepairResult> results = new ArrayList<>();
     List<RepairEvent> closed = new ArrayList<>();
-    sent.forEach(
-        (rewind, answer) -> {
-          RepairResult result = result(rewind, answer, seen.get(rewind));
-          results.add(result);
-          if (result.success()) {
-            closed.add(new RepairEvent.CommitClosed(rewind.group(), rewind.id(), Optional.empty()));
-          }
-        });
+    sent.forEach((rewind, answer) -> {
+      RepairResult result = result(rewind, answer, seen.get(rewind));
+      results.add(result);
+      if (result.success()) {
+        closed.add(new RepairEvent.CommitClosed(rewind.group(), rewind.id(), Optional.empty()));
+      }
+    });
     run.report(results, closed);
   }
 

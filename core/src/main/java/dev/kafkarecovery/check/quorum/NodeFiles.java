@@ -64,13 +64,12 @@ public record NodeFiles(
       identities.add(directory.meta());
       directory
           .logs()
-          .forEach(
-              (id, log) -> {
-                replicas.put(id, log.topicId().orElse(""));
-                if (log.hasRecords() && log.topicId().isPresent()) {
-                  topics.put(log.topicId().get(), id.topic());
-                }
-              });
+          .forEach((id, log) -> {
+            replicas.put(id, log.topicId().orElse(""));
+            if (log.hasRecords() && log.topicId().isPresent()) {
+              topics.put(log.topicId().get(), id.topic());
+            }
+          });
     }
     boolean roleRemoved =
         config.isPresent()
@@ -115,22 +114,21 @@ public record NodeFiles(
     return folder
         .records()
         .filter(records -> records.endOffset() > 0)
-        .map(
-            records ->
-                new MetadataCopy(
-                    node,
-                    meta.clusterId(),
-                    records.epoch(),
-                    records.snapshotOffset(),
-                    records.endOffset(),
-                    records.metadataVersion(),
-                    records.topicIds(),
-                    records.existingTopicIds(),
-                    records.assignments(),
-                    records.leaderEpochs(),
-                    records.nextProducerId(),
-                    records.lastAppend(),
-                    folder.voters()));
+        .map(records ->
+            new MetadataCopy(
+                node,
+                meta.clusterId(),
+                records.epoch(),
+                records.snapshotOffset(),
+                records.endOffset(),
+                records.metadataVersion(),
+                records.topicIds(),
+                records.existingTopicIds(),
+                records.assignments(),
+                records.leaderEpochs(),
+                records.nextProducerId(),
+                records.lastAppend(),
+                folder.voters()));
   }
 
   /** Whether it is set up to start as a broker. */
@@ -166,12 +164,11 @@ public record NodeFiles(
     Set<TopicPartition> missing = new TreeSet<>();
     metadata
         .assignments()
-        .forEach(
-            (id, brokers) -> {
-              if (brokers.contains(node) && !hasLog(id, metadata)) {
-                missing.add(id);
-              }
-            });
+        .forEach((id, brokers) -> {
+          if (brokers.contains(node) && !hasLog(id, metadata)) {
+            missing.add(id);
+          }
+        });
     return missing;
   }
 }

@@ -224,9 +224,8 @@ final class NodeReader {
     for (Path file : files) {
       Optional<NodeConfig> config =
           NodeConfig.read(site.host(), site.host().remote() ? file : file.toAbsolutePath())
-              .filter(
-                  nodeConfig ->
-                      nodeConfig.complete() && nodeConfig.nodeId().equals(Optional.of(node)));
+              .filter(nodeConfig ->
+                  nodeConfig.complete() && nodeConfig.nodeId().equals(Optional.of(node)));
       if (config.isEmpty()) {
         continue;
       }

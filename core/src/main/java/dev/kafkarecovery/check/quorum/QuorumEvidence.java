@@ -67,20 +67,18 @@ public record QuorumEvidence(
    */
   public QuorumEvidence heeding(Map<Integer, StartVerdict> advised, Set<Integer> lost) {
     Map<Integer, StartVerdict> joined = new TreeMap<>(verdicts);
-    advised.forEach(
-        (node, theirs) -> {
-          StartVerdict own = verdicts.get(node);
-          if (own != null && of(node).filter(NodeFiles::judgedAsBroker).isPresent()) {
-            List<StartRisk> more =
-                theirs.risks().stream()
-                    .filter(risk -> !own.has(risk.kind()) && !settles(risk, node, lost))
-                    .toList();
-            joined.put(
-                node,
-                own.with(more)
-                    .withUnsaved(own.unsaved().isEmpty() ? theirs.unsaved() : own.unsaved()));
-          }
-        });
+    advised.forEach((node, theirs) -> {
+      StartVerdict own = verdicts.get(node);
+      if (own != null && of(node).filter(NodeFiles::judgedAsBroker).isPresent()) {
+        List<StartRisk> more =
+            theirs.risks().stream()
+                .filter(risk -> !own.has(risk.kind()) && !settles(risk, node, lost))
+                .toList();
+        joined.put(
+            node,
+            own.with(more).withUnsaved(own.unsaved().isEmpty() ? theirs.unsaved() : own.unsaved()));
+      }
+    });
     return new QuorumEvidence(cluster, served, files, running, joined, saved, differences);
   }
 
@@ -132,9 +130,8 @@ public record QuorumEvidence(
         read(),
         node ->
             of(node)
-                .filter(
-                    found ->
-                        !found.replicas().isEmpty() || (found.broker() && found.log().isPresent()))
+                .filter(found ->
+                    !found.replicas().isEmpty() || (found.broker() && found.log().isPresent()))
                 .isPresent());
   }
 

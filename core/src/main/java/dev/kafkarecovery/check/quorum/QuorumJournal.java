@@ -65,10 +65,8 @@ record QuorumJournal(
     List<IncidentEvent> events = new ArrayList<>();
     long voting =
         state.voters().keySet().stream()
-            .filter(
-                node ->
-                    state.running(node)
-                        && (state.evidence().of(node).isEmpty() || state.canVote(node)))
+            .filter(node ->
+                state.running(node) && (state.evidence().of(node).isEmpty() || state.canVote(node)))
             .count();
     boolean tooFew =
         voting < state.majority()

@@ -45,11 +45,10 @@ public final class QuorumPlanner {
     if (all.size() > 1 && choices.keep().isPresent()) {
       int node = choices.keep().getAsInt();
       boolean inAny = all.stream().anyMatch(history -> history.has(node));
-      chosen.removeIf(
-          history ->
-              inAny
-                  ? !history.has(node)
-                  : !history.active() || evidence.controllers().orElseThrow().leader() != node);
+      chosen.removeIf(history ->
+          inAny
+              ? !history.has(node)
+              : !history.active() || evidence.controllers().orElseThrow().leader() != node);
     }
     if (chosen.size() != 1) {
       return new Plan(new QuorumStep(Kind.CHOOSE, List.of(), ""), all, Optional.empty());
@@ -57,11 +56,10 @@ public final class QuorumPlanner {
     QuorumState state = new QuorumState(evidence, chosen.get(0), choices.lost());
     QuorumStep step =
         mistypedNode(state, choices)
-            .orElseGet(
-                () ->
-                    state.active()
-                        ? new StepsWithLeader(state).next()
-                        : new StepsWithoutLeader(state).next());
+            .orElseGet(() ->
+                state.active()
+                    ? new StepsWithLeader(state).next()
+                    : new StepsWithoutLeader(state).next());
     return new Plan(new NodeStarts(state).afterVerdicts(step), all, Optional.of(state));
   }
 

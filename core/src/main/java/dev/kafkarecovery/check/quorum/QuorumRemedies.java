@@ -166,12 +166,11 @@ final class QuorumRemedies {
     String listener = config.quorum().listeners().get(0);
     Optional<String> address =
         Optional.ofNullable(config.quorum().voters().get(disk.node()))
-            .or(
-                () ->
-                    disks.values().stream()
-                        .flatMap(disk -> disk.metadata().stream())
-                        .flatMap(log -> Stream.ofNullable(log.addresses().get(disk.node())))
-                        .findFirst());
+            .or(() ->
+                disks.values().stream()
+                    .flatMap(disk -> disk.metadata().stream())
+                    .flatMap(log -> Stream.ofNullable(log.addresses().get(disk.node())))
+                    .findFirst());
     return address
         .map(known -> listener.substring(0, listener.indexOf("://")) + "://" + known)
         .orElse(listener);

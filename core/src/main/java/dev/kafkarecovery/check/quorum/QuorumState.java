@@ -143,12 +143,11 @@ public record QuorumState(QuorumEvidence evidence, MetadataHistory history, Set<
     Map<Integer, String> entries = new TreeMap<>();
     for (int node : evidence.read()) {
       config(node)
-          .ifPresent(
-              config ->
-                  config
-                      .quorum()
-                      .voters()
-                      .forEach((id, address) -> entries.putIfAbsent(id, id + "@" + address)));
+          .ifPresent(config ->
+              config
+                  .quorum()
+                  .voters()
+                  .forEach((id, address) -> entries.putIfAbsent(id, id + "@" + address)));
     }
     entries.keySet().retainAll(voters().keySet());
     return entries.size() == voters().size()

@@ -68,10 +68,9 @@ record QuorumVerdicts(StartInspector.Clusters clusters, Sightings<MetadataGap> g
     Controllers quorum = seen.controllers().orElse(null);
     if (quorum == null) {
       return MetadataComparison.gap(disk, view, MetadataEpochs.UNKNOWN, gaps)
-          .filter(
-              gap ->
-                  epochs(read, seen.running()::contains)
-                      .anyMatch(log -> log.wentOnWithout(gap.missing())));
+          .filter(gap ->
+              epochs(read, seen.running()::contains)
+                  .anyMatch(log -> log.wentOnWithout(gap.missing())));
     }
     MetadataEpochs live =
         epochs(read, node -> node == quorum.leader() || seen.serves(node))

@@ -38,13 +38,12 @@ final class StepsWithLeader {
     return evidence.verdicts().keySet().stream()
         .filter(node -> unread && evidence.verdict(node).has(StartRisk.Kind.METADATA_OLDER))
         .findFirst()
-        .map(
-            node ->
-                QuorumStep.of(
-                    Kind.READ,
-                    leader,
-                    "its metadata may be older than the disk of node %d, which has to stay down"
-                        .formatted(node)));
+        .map(node ->
+            QuorumStep.of(
+                Kind.READ,
+                leader,
+                "its metadata may be older than the disk of node %d, which has to stay down"
+                    .formatted(node)));
   }
 
   private QuorumStep towardsAllNodes() {

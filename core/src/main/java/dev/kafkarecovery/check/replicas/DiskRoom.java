@@ -54,10 +54,8 @@ public final class DiskRoom {
             .toArray();
     usage
         .future()
-        .forEach(
-            (id, copy) ->
-                reserve(
-                    copy.logDir(), grown(usage.sizes().getOrDefault(id, 0L)) - copy.sizeBytes()));
+        .forEach((id, copy) ->
+            reserve(copy.logDir(), grown(usage.sizes().getOrDefault(id, 0L)) - copy.sizeBytes()));
   }
 
   boolean known() {

@@ -54,12 +54,11 @@ final class FlawReadings {
     // The deadline may not reach all. Only another leader can have passed a flaw on.
     List<FlawedReplica> ordered = new ArrayList<>(flaws);
     ordered.sort(
-        Comparator.comparing(
-            flaw ->
-                health
-                    .partition(flaw.id())
-                    .filter(partition -> partition.leaderEpoch() != flaw.leaderEpoch())
-                    .isEmpty()));
+        Comparator.comparing(flaw ->
+            health
+                .partition(flaw.id())
+                .filter(partition -> partition.leaderEpoch() != flaw.leaderEpoch())
+                .isEmpty()));
     for (FlawedReplica flaw : ordered) {
       // A replica outside the ISR may be a new one that has not copied those offsets yet.
       for (int broker : health.partition(flaw.id()).map(PartitionHealth::isr).orElse(List.of())) {
@@ -131,9 +130,8 @@ final class FlawReadings {
     }
     if (flaw.ownEpoch().isPresent() && chunk.startOffset() <= offset) {
       return HoleSearch.firstBatch(chunk)
-          .map(
-              first ->
-                  first.epoch() == flaw.ownEpoch().getAsInt() ? Records.MISSING : Records.SERVED)
+          .map(first ->
+              first.epoch() == flaw.ownEpoch().getAsInt() ? Records.MISSING : Records.SERVED)
           .orElse(Records.UNKNOWN);
     }
     if (chunk.startOffset() > flaw.to()) {

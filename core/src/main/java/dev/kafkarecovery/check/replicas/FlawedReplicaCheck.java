@@ -141,21 +141,17 @@ public record FlawedReplicaCheck(RecoveryContext context) {
   private static List<Integer> lacking(
       FlawedReplica flaw, PartitionHealth partition, Map<Integer, Records> replicas) {
     List<Integer> brokers = new ArrayList<>();
-    replicas.forEach(
-        (broker, records) -> {
-          // Retention reaches replicas at different times.
-          boolean mayBeRetention =
-              broker != flaw.broker() && replicas.containsValue(Records.SERVED);
-          boolean beginsLater = records == Records.DELETED || records == Records.EXPIRED;
-          boolean lastSeenFlawed =
-              records == Records.UNKNOWN
-                  && broker == flaw.broker()
-                  && partition.isr().contains(broker);
-          boolean notServed = records == Records.MISSING || records == Records.CORRUPT;
-          if (notServed || lastSeenFlawed || (beginsLater && !mayBeRetention)) {
-            brokers.add(broker);
-          }
-        });
+    replicas.forEach((broker, records) -> {
+      // Retention reaches replicas at different times.
+      boolean mayBeRetention = broker != flaw.broker() && replicas.containsValue(Records.SERVED);
+      boolean beginsLater = records == Records.DELETED || records == Records.EXPIRED;
+      boolean lastSeenFlawed =
+          records == Records.UNKNOWN && broker == flaw.broker() && partition.isr().contains(broker);
+      boolean notServed = records == Records.MISSING || records == Records.CORRUPT;
+      if (notServed || lastSeenFlawed || (beginsLater && !mayBeRetention)) {
+        brokers.add(broker);
+      }
+    });
     return brokers;
   }
 

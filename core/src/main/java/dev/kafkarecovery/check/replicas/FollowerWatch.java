@@ -78,19 +78,17 @@ final class FollowerWatch {
       throws InterruptedException {
     samples = sample(health, lagging(health, history));
     Set<Link> advancing = new HashSet<>();
-    samples.forEach(
-        (follower, sample) -> {
-          if (!sample.stalled().passed()) {
-            advancing.add(follower.link());
-          }
-        });
+    samples.forEach((follower, sample) -> {
+      if (!sample.stalled().passed()) {
+        advancing.add(follower.link());
+      }
+    });
     Map<Follower, Observed<Long>> suspects = new LinkedHashMap<>();
-    samples.forEach(
-        (follower, sample) -> {
-          if (!advancing.contains(follower.link()) || follower.adding()) {
-            suspects.put(follower, sample.end());
-          }
-        });
+    samples.forEach((follower, sample) -> {
+      if (!advancing.contains(follower.link()) || follower.adding()) {
+        suspects.put(follower, sample.end());
+      }
+    });
     List<StalledFollower> stalled = new ArrayList<>();
     if (!suspects.isEmpty()) {
       Map<Follower, Position> positions = positions(suspects, advancing);
@@ -124,15 +122,13 @@ final class FollowerWatch {
   private static Map<Follower, Position> positions(
       Map<Follower, Observed<Long>> suspects, Set<Link> advancing) {
     Map<Follower, Position> positions = new LinkedHashMap<>();
-    suspects.forEach(
-        (follower, end) -> {
-          if (end.isKnown() && !advancing.contains(follower.link())) {
-            positions.put(
-                follower,
-                new Position(
-                    follower.id(), follower.leaderEpoch(), end.asOptional().orElseThrow()));
-          }
-        });
+    suspects.forEach((follower, end) -> {
+      if (end.isKnown() && !advancing.contains(follower.link())) {
+        positions.put(
+            follower,
+            new Position(follower.id(), follower.leaderEpoch(), end.asOptional().orElseThrow()));
+      }
+    });
     return positions;
   }
 

@@ -42,12 +42,11 @@ final class HighWatermarks {
 
   void advance(Set<TopicPartition> ids) throws InterruptedException {
     // A leader can learn of the lower minimum later than the broker that confirmed it.
-    run.await(
-        () ->
-            run.cluster()
-                .health(run.limit())
-                .where(partition -> ids.contains(partition.id()) && partition.belowMinIsr())
-                .isEmpty());
+    run.await(() ->
+        run.cluster()
+            .health(run.limit())
+            .where(partition -> ids.contains(partition.id()) && partition.belowMinIsr())
+            .isEmpty());
     synchronized (run.context().assignmentLock()) {
       swap(ids);
     }
@@ -82,18 +81,17 @@ final class HighWatermarks {
   }
 
   private void verify() throws InterruptedException {
-    run.await(
-        () -> {
-          List<TopicPartition> advanced = new ArrayList<>();
-          ClusterHealth health = run.cluster().health(run.limit());
-          for (PartitionHealth now : health.where(partition -> open.containsKey(partition.id()))) {
-            if (now.served() && now.service() != Service.STALLED) {
-              advanced.add(now.id());
-            }
-          }
-          end(advanced, id -> planned(id).done());
-          return open.isEmpty();
-        });
+    run.await(() -> {
+      List<TopicPartition> advanced = new ArrayList<>();
+      ClusterHealth health = run.cluster().health(run.limit());
+      for (PartitionHealth now : health.where(partition -> open.containsKey(partition.id()))) {
+        if (now.served() && now.service() != Service.STALLED) {
+          advanced.add(now.id());
+        }
+      }
+      end(advanced, id -> planned(id).done());
+      return open.isEmpty();
+    });
     end(
         List.copyOf(open.keySet()),
         id -> planned(id).as(Status.FAILED, "it was not seen to advance" + OTHERWISE));
@@ -112,19 +110,17 @@ final class HighWatermarks {
         .assign(
             ready.stream().collect(Collectors.toMap(Swapping::id, to)),
             ready.stream().collect(Collectors.toMap(Swapping::id, from)))
-        .forEach(
-            (id, answer) -> {
-              if (!answer.taken()) {
-                errors.put(id, answer.text());
-              }
-            });
+        .forEach((id, answer) -> {
+          if (!answer.taken()) {
+            errors.put(id, answer.text());
+          }
+        });
     end(errors.keySet(), id -> planned(id).as(ifRefused, errors.get(id) + advice));
     Set<TopicPartition> unseen = new HashSet<>(open.keySet());
-    run.await(
-        () -> {
-          showing(to).forEach(swap -> unseen.remove(swap.id()));
-          return unseen.isEmpty();
-        });
+    run.await(() -> {
+      showing(to).forEach(swap -> unseen.remove(swap.id()));
+      return unseen.isEmpty();
+    });
     end(
         unseen,
         id ->

@@ -93,25 +93,21 @@ public final class MinIsrRepair implements Repair {
     Map<String, Integer> needed = new TreeMap<>();
     health
         .where(partition -> lower && partition.belowMinIsr() && topics.test(partition.id().topic()))
-        .forEach(
-            partition ->
-                needed.merge(
-                    partition.id().topic(), Math.max(1, partition.isr().size()), Math::min));
-    needed.forEach(
-        (topic, value) -> {
-          Optional<String> blocker = TemporarySettings.erasesElr(topic, health);
-          changes.add(blocker.map(change(topic, value)::skipped).orElse(change(topic, value)));
-          if (blocker.isEmpty()) {
-            lowered.put(topic, value);
-          }
-        });
+        .forEach(partition ->
+            needed.merge(partition.id().topic(), Math.max(1, partition.isr().size()), Math::min));
+    needed.forEach((topic, value) -> {
+      Optional<String> blocker = TemporarySettings.erasesElr(topic, health);
+      changes.add(blocker.map(change(topic, value)::skipped).orElse(change(topic, value)));
+      if (blocker.isEmpty()) {
+        lowered.put(topic, value);
+      }
+    });
     health
-        .where(
-            partition ->
-                topics.test(partition.id().topic())
-                    && (!partition.belowMinIsr() || lowered.containsKey(partition.id().topic()))
-                    && (partition.watermarkStuck()
-                        || findings.history().reassignments().swap(partition).isPresent()))
+        .where(partition ->
+            topics.test(partition.id().topic())
+                && (!partition.belowMinIsr() || lowered.containsKey(partition.id().topic()))
+                && (partition.watermarkStuck()
+                    || findings.history().reassignments().swap(partition).isPresent()))
         .forEach(partition -> behind.add(partition.id()));
     behind.forEach(id -> changes.add(HighWatermarks.planned(id)));
   }
@@ -160,25 +156,24 @@ public final class MinIsrRepair implements Repair {
           ClusterHealth now = run.cluster().health(run.limit());
           Map<SettingKey, String> wanted = new LinkedHashMap<>();
           Map<SettingKey, Integer> before = new HashMap<>();
-          lowered.forEach(
-              (topic, value) -> {
-                Optional<String> blocker = TemporarySettings.erasesElr(topic, now);
-                OptionalInt minimum =
-                    now.topic(topic).stream()
-                        .filter(PartitionHealth::belowMinIsr)
-                        .mapToInt(partition -> partition.minIsr().orElseThrow())
-                        .max();
-                if (blocker.isPresent()) {
-                  run.remember(change(topic, value).skipped(blocker.get()));
-                } else if (minimum.isEmpty()) {
-                  run.remember(
-                      change(topic, value)
-                          .as(RepairResult.Status.NOT_NEEDED, "no partition is below it now"));
-                } else {
-                  wanted.put(SettingKey.minIsr(topic), "" + value);
-                  before.put(SettingKey.minIsr(topic), minimum.getAsInt());
-                }
-              });
+          lowered.forEach((topic, value) -> {
+            Optional<String> blocker = TemporarySettings.erasesElr(topic, now);
+            OptionalInt minimum =
+                now.topic(topic).stream()
+                    .filter(PartitionHealth::belowMinIsr)
+                    .mapToInt(partition -> partition.minIsr().orElseThrow())
+                    .max();
+            if (blocker.isPresent()) {
+              run.remember(change(topic, value).skipped(blocker.get()));
+            } else if (minimum.isEmpty()) {
+              run.remember(
+                  change(topic, value)
+                      .as(RepairResult.Status.NOT_NEEDED, "no partition is below it now"));
+            } else {
+              wanted.put(SettingKey.minIsr(topic), "" + value);
+              before.put(SettingKey.minIsr(topic), minimum.getAsInt());
+            }
+          });
           if (!stop.getAsBoolean()) {
             TemporarySettings.set(run, wanted, before);
           }

@@ -125,14 +125,13 @@ public final class MovePlanner {
     List<Integer> from = partition.target();
     // The metadata can still show a move that the controller has just completed.
     Optional<RepairEvent.Moving> own =
-        journalled.filter(
-            move ->
-                Set.copyOf(from).equals(Set.copyOf(move.to()))
-                    || (!partition.reassignment().inFlight()
-                        && from.containsAll(move.to())
-                        && from.stream()
-                            .allMatch(id -> move.to().contains(id) || move.from().contains(id))
-                        && from.size() > move.from().size()));
+        journalled.filter(move ->
+            Set.copyOf(from).equals(Set.copyOf(move.to()))
+                || (!partition.reassignment().inFlight()
+                    && from.containsAll(move.to())
+                    && from.stream()
+                        .allMatch(id -> move.to().contains(id) || move.from().contains(id))
+                    && from.size() > move.from().size()));
     OptionalLong size = size(partition.id(), partition.leader());
     if (own.isPresent() && own.get().to().stream().noneMatch(lost)) {
       moves.add(
@@ -159,11 +158,10 @@ public final class MovePlanner {
       return;
     }
     if (partition.replicas().stream().noneMatch(lost)) {
-      begun.ifPresent(
-          move ->
-              skip(
-                  partition,
-                  "its earlier move cannot go on, because it has no leader or a target is down, full or cordoned: plan it again with --lost-brokers"));
+      begun.ifPresent(move ->
+          skip(
+              partition,
+              "its earlier move cannot go on, because it has no leader or a target is down, full or cordoned: plan it again with --lost-brokers"));
       return;
     }
     if (partition.offline()) {
@@ -231,9 +229,8 @@ public final class MovePlanner {
       Integer next =
           Collections.min(
               free,
-              Comparator.comparingLong(
-                      (Integer broker) ->
-                          to.stream().filter(other -> rack(other).equals(rack(broker))).count())
+              Comparator.comparingLong((Integer broker) ->
+                      to.stream().filter(other -> rack(other).equals(rack(broker))).count())
                   .thenComparing(broker -> load.getOrDefault(broker, 0))
                   .thenComparing(broker -> broker));
       free.remove(next);

@@ -188,12 +188,11 @@ public final class MoveRepair implements Repair {
           }
           // A minimum ISR that is still needed is no failure of the move; the check shows it.
           TemporarySettings.restore(run, key -> !key.isMinIsr() || !stop.getAsBoolean())
-              .forEach(
-                  (setting, why) -> {
-                    if (!setting.key().isMinIsr()) {
-                      run.remember(TemporarySettings.restoring(setting).skipped(why));
-                    }
-                  });
+              .forEach((setting, why) -> {
+                if (!setting.key().isMinIsr()) {
+                  run.remember(TemporarySettings.restoring(setting).skipped(why));
+                }
+              });
         });
   }
 

@@ -204,30 +204,27 @@ final class MoveSender {
         run.reassignments()
             .cancel(open.stream().collect(Collectors.toMap(ReplicaMove::id, ReplicaMove::from)));
     Function<ReplicaMove, Answer> answer = move -> Objects.requireNonNull(answers.get(move.id()));
-    run.await(
-        () -> {
-          ClusterHealth now = read(open);
-          open.removeIf(move -> cancelled(move, now));
-          return open.stream().map(answer).noneMatch(Answer::taken);
-        });
+    run.await(() -> {
+      ClusterHealth now = read(open);
+      open.removeIf(move -> cancelled(move, now));
+      return open.stream().map(answer).noneMatch(Answer::taken);
+    });
     ready.removeAll(open);
     return open.stream()
-        .map(
-            move -> {
-              RepairResult result = RepairRun.notInPlace(move.planned(), answer.apply(move));
-              return result.as(
-                  result.status(), "the cancellation of its earlier move: " + result.detail());
-            })
+        .map(move -> {
+          RepairResult result = RepairRun.notInPlace(move.planned(), answer.apply(move));
+          return result.as(
+              result.status(), "the cancellation of its earlier move: " + result.detail());
+        })
         .toList();
   }
 
   private static boolean cancelled(ReplicaMove move, ClusterHealth now) {
     return now.reassignmentsKnown()
         && now.partition(move.id())
-            .filter(
-                partition ->
-                    !partition.reassignment().inFlight()
-                        && Set.copyOf(partition.replicas()).equals(Set.copyOf(move.from())))
+            .filter(partition ->
+                !partition.reassignment().inFlight()
+                    && Set.copyOf(partition.replicas()).equals(Set.copyOf(move.from())))
             .isPresent();
   }
 
@@ -271,11 +268,10 @@ final class MoveSender {
       return Optional.of("it lost its leader");
     }
     if (before.down().stream()
-        .anyMatch(
-            broker ->
-                !move.to().contains(broker)
-                    && after.replicas().contains(broker)
-                    && !after.down().contains(broker))) {
+        .anyMatch(broker ->
+            !move.to().contains(broker)
+                && after.replicas().contains(broker)
+                && !after.down().contains(broker))) {
       return Optional.of("a broker that was declared lost is back");
     }
     return move.added().stream()

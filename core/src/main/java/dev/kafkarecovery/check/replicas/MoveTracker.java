@@ -233,13 +233,12 @@ final class MoveTracker {
     }
     return missing.stream()
         .findFirst()
-        .map(
-            broker ->
-                move.planned()
-                    .as(
-                        Status.UNVERIFIED,
-                        "it completes when broker %d is back: bring it back once check says that is safe, or declare it lost too"
-                            .formatted(broker)));
+        .map(broker ->
+            move.planned()
+                .as(
+                    Status.UNVERIFIED,
+                    "it completes when broker %d is back: bring it back once check says that is safe, or declare it lost too"
+                        .formatted(broker)));
   }
 
   private void watchBlocked(ClusterHealth health) {

@@ -204,18 +204,17 @@ public final class RecreateRepair implements Repair {
   private static void awaitInSync(
       RepairRun run, Map<TopicPartition, RepairEvent.Recreating> open, BooleanSupplier stop)
       throws InterruptedException {
-    run.await(
-        () -> {
-          ClusterHealth now = run.assignments(open.keySet());
-          end(
-              run,
-              open,
-              event ->
-                  now.partition(event.id())
-                      .filter(partition -> partition.isr().contains(event.broker()))
-                      .map(any -> planned(event).done()));
-          return open.isEmpty() || stop.getAsBoolean();
-        });
+    run.await(() -> {
+      ClusterHealth now = run.assignments(open.keySet());
+      end(
+          run,
+          open,
+          event ->
+              now.partition(event.id())
+                  .filter(partition -> partition.isr().contains(event.broker()))
+                  .map(any -> planned(event).done()));
+      return open.isEmpty() || stop.getAsBoolean();
+    });
     String copying = "Kafka is copying it: check again later";
     end(
         run,
@@ -236,18 +235,15 @@ public final class RecreateRepair implements Repair {
                 open.values().stream().collect(Collectors.toMap(RepairEvent.Recreating::id, to)),
                 open.values().stream().collect(Collectors.toMap(RepairEvent.Recreating::id, from)));
     Map<TopicPartition, Answer> unseen = new HashMap<>(answers);
-    run.await(
-        () -> {
-          ClusterHealth now = run.assignments(open.keySet());
-          open.forEach(
-              (id, event) ->
-                  now.partition(id)
-                      .filter(
-                          partition ->
-                              Set.copyOf(partition.replicas()).equals(Set.copyOf(to.apply(event))))
-                      .ifPresent(any -> unseen.remove(id)));
-          return unseen.values().stream().noneMatch(Answer::taken);
-        });
+    run.await(() -> {
+      ClusterHealth now = run.assignments(open.keySet());
+      open.forEach((id, event) ->
+          now.partition(id)
+              .filter(
+                  partition -> Set.copyOf(partition.replicas()).equals(Set.copyOf(to.apply(event))))
+              .ifPresent(any -> unseen.remove(id)));
+      return unseen.values().stream().noneMatch(Answer::taken);
+    });
     end(
         run,
         open,
@@ -265,15 +261,14 @@ public final class RecreateRepair implements Repair {
                 Collectors.groupingBy(
                     RepairEvent.Recreating::broker,
                     Collectors.mapping(RepairEvent.Recreating::id, Collectors.toList())));
-    run.await(
-        () ->
-            run
-                .cluster()
-                .logEnds(run.assignments(open.keySet()), replicas, run.limit())
-                .values()
-                .stream()
-                .flatMap(ends -> ends.values().stream())
-                .noneMatch(Observed::isKnown));
+    run.await(() ->
+        run
+            .cluster()
+            .logEnds(run.assignments(open.keySet()), replicas, run.limit())
+            .values()
+            .stream()
+            .flatMap(ends -> ends.values().stream())
+            .noneMatch(Observed::isKnown));
   }
 
   private static void end(

@@ -97,8 +97,7 @@ public final class SettingsRepair implements Repair {
         this,
         run ->
             TemporarySettings.restore(run, key -> restorable.contains(key) && !stop.getAsBoolean())
-                .forEach(
-                    (setting, why) ->
-                        run.remember(TemporarySettings.restoring(setting).skipped(why))));
+                .forEach((setting, why) ->
+                    run.remember(TemporarySettings.restoring(setting).skipped(why))));
   }
 }

@@ -149,11 +149,8 @@ record StallCauses(
         .cluster()
         .repairs()
         .settings(keys, context.settings().checkTimeout())
-        .forEach(
-            (key, read) ->
-                read.asOptional()
-                    .flatMap(value -> value)
-                    .ifPresent(value -> values.put(key, value)));
+        .forEach((key, read) ->
+            read.asOptional().flatMap(value -> value).ifPresent(value -> values.put(key, value)));
     Map<Follower, Map<SettingKey, Long>> rates = new HashMap<>();
     for (Follower follower : suspects.keySet()) {
       rates.put(

@@ -57,12 +57,11 @@ public final class TemporarySettings {
                 context.settings().checkTimeout());
     return history.settings().values().stream()
         .filter(setting -> reachable(setting.key(), health))
-        .filter(
-            setting ->
-                value(present, setting.key())
-                    .map(now -> !Throttle.undone(setting, now).equals(now))
-                    .asOptional()
-                    .orElse(true))
+        .filter(setting ->
+            value(present, setting.key())
+                .map(now -> !Throttle.undone(setting, now).equals(now))
+                .asOptional()
+                .orElse(true))
         .toList();
   }
 
@@ -100,12 +99,11 @@ public final class TemporarySettings {
     return health.topic(topic).stream()
         .filter(partition -> !partition.served())
         .findFirst()
-        .map(
-            partition ->
-                "%s %s, and the change would erase its ELR: bring it online first"
-                    .formatted(
-                        partition.id(),
-                        partition.offline() ? "is offline" : "has a leader that does not answer"));
+        .map(partition ->
+            "%s %s, and the change would erase its ELR: bring it online first"
+                .formatted(
+                    partition.id(),
+                    partition.offline() ? "is offline" : "has a leader that does not answer"));
   }
 
   /** KRaft lists only the replicas of a move's last step as being added, so the journal decides. */
@@ -270,25 +268,17 @@ public final class TemporarySettings {
     Map<SettingKey, Answer> answers = run.cluster().configure(values, run.limit());
     Function<SettingKey, Answer> answer = key -> Objects.requireNonNull(answers.get(key));
     Set<SettingKey> open = new HashSet<>(values.keySet());
-    run.await(
-        () -> {
-          var read = run.cluster().settings(open, run.limit());
-          open.removeIf(
-              key ->
-                  value(read, key)
-                      .asOptional()
-                      .filter(now -> now.equals(values.get(key)))
-                      .isPresent());
-          return open.stream().map(answer).noneMatch(Answer::taken);
-        });
+    run.await(() -> {
+      var read = run.cluster().settings(open, run.limit());
+      open.removeIf(key ->
+          value(read, key).asOptional().filter(now -> now.equals(values.get(key))).isPresent());
+      return open.stream().map(answer).noneMatch(Answer::taken);
+    });
     Map<SettingKey, RepairResult> results = new LinkedHashMap<>();
-    changes.forEach(
-        (key, change) ->
-            results.put(
-                key,
-                open.contains(key)
-                    ? RepairRun.notInPlace(change, answer.apply(key))
-                    : change.done()));
+    changes.forEach((key, change) ->
+        results.put(
+            key,
+            open.contains(key) ? RepairRun.notInPlace(change, answer.apply(key)) : change.done()));
     return results;
   }
 

@@ -116,15 +116,14 @@ public final class ProducerEpochRepair implements Repair {
     Set<String> left = new HashSet<>(after.subjects(TransactionCheck.EPOCHS_ROLLED_BACK));
     left.addAll(after.subjects(TransactionCheck.STUCK_IDS));
     List<RepairResult> results = new ArrayList<>();
-    sent.forEach(
-        (producer, answer) -> {
-          boolean raised =
-              !left.contains(producer.name())
-                  && (allRead || answer.status() == Answer.Status.DONE)
-                  && !stop.getAsBoolean();
-          results.add(
-              raised ? planned(producer).done() : RepairRun.notInPlace(planned(producer), answer));
-        });
+    sent.forEach((producer, answer) -> {
+      boolean raised =
+          !left.contains(producer.name())
+              && (allRead || answer.status() == Answer.Status.DONE)
+              && !stop.getAsBoolean();
+      results.add(
+          raised ? planned(producer).done() : RepairRun.notInPlace(planned(producer), answer));
+    });
     run.report(results, List.of());
   }
 

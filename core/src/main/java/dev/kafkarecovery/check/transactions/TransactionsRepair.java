@@ -125,12 +125,11 @@ public final class TransactionsRepair implements Repair {
       BlockingTransaction transaction, ClusterHealth health) {
     return transaction
         .unwritable(health)
-        .map(
-            partition ->
-                partition.id()
-                    + (partition.offline()
-                        ? " is offline: elect a leader first"
-                        : " is below its minimum ISR: move its replicas first"));
+        .map(partition ->
+            partition.id()
+                + (partition.offline()
+                    ? " is offline: elect a leader first"
+                    : " is below its minimum ISR: move its replicas first"));
   }
 
   public long count() {
@@ -186,18 +185,16 @@ public final class TransactionsRepair implements Repair {
     OpenTransactions now = run.cluster().transactions(health, ids, run.limit());
     Optional<String> blocker =
         parts.stream()
-                .allMatch(
-                    transaction ->
-                        now.open().stream().anyMatch(fresh -> unchanged(transaction, fresh)))
+                .allMatch(transaction ->
+                    now.open().stream().anyMatch(fresh -> unchanged(transaction, fresh)))
             ? blocker(first, health)
             : Optional.of("it changed since the review, so it may be live: check again");
     if (blocker.isPresent()) {
-      parts.forEach(
-          transaction ->
-              run.remember(
-                  ended(transaction, now)
-                      ? transaction.planned().as(RepairResult.Status.NOT_NEEDED, "it has ended")
-                      : transaction.planned().skipped(blocker.get())));
+      parts.forEach(transaction ->
+          run.remember(
+              ended(transaction, now)
+                  ? transaction.planned().as(RepairResult.Status.NOT_NEEDED, "it has ended")
+                  : transaction.planned().skipped(blocker.get())));
       return;
     }
     run.sending(parts.stream().map(BlockingTransaction::planned).toList(), List.of());
@@ -206,19 +203,17 @@ public final class TransactionsRepair implements Repair {
             ? run.cluster().fence(first.name(), run.limit())
             : run.cluster().abort(health, first.open(), run.limit());
     List<BlockingTransaction> open = new ArrayList<>(parts);
-    run.await(
-        () -> {
-          OpenTransactions after = run.cluster().transactions(health, ids, run.limit());
-          open.removeIf(transaction -> ended(transaction, after));
-          return open.isEmpty() || !answer.taken();
-        });
+    run.await(() -> {
+      OpenTransactions after = run.cluster().transactions(health, ids, run.limit());
+      open.removeIf(transaction -> ended(transaction, after));
+      return open.isEmpty() || !answer.taken();
+    });
     run.report(
         parts.stream()
-            .map(
-                transaction ->
-                    open.contains(transaction)
-                        ? RepairRun.notInPlace(transaction.planned(), answer)
-                        : transaction.planned().done())
+            .map(transaction ->
+                open.contains(transaction)
+                    ? RepairRun.notInPlace(transaction.planned(), answer)
+                    : transaction.planned().done())
             .toList(),
         List.of());
   }

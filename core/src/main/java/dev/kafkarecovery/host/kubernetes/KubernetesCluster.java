@@ -141,12 +141,11 @@ public final class KubernetesCluster implements Pods, PortForwards.Targets {
   public synchronized void refresh() {
     look = read(pods(kubectl, distribution.selector()));
     failure = "";
-    hosts.forEach(
-        (node, host) -> {
-          if (of(node).filter(pod -> pod.state() == NodePod.State.READY).isPresent()) {
-            host.logOut();
-          }
-        });
+    hosts.forEach((node, host) -> {
+      if (of(node).filter(pod -> pod.state() == NodePod.State.READY).isPresent()) {
+        host.logOut();
+      }
+    });
   }
 
   private PodListing read(List<PodSpec> all) {
@@ -171,37 +170,32 @@ public final class KubernetesCluster implements Pods, PortForwards.Targets {
             : events();
     long held = plain.stream().filter(PodStatus::held).count();
     Map<Integer, NodePod> pods = new TreeMap<>();
-    specs.forEach(
-        (node, pod) -> {
-          JsonNode uid = pod.json().at("/metadata/uid");
-          PodStatus status =
-              new PodStatus(
-                  pod,
-                  events.stream()
-                      .filter(event -> event.at("/involvedObject/uid").equals(uid))
-                      .toList(),
-                  now);
-          String image = pod.container().path("image").asText();
-          pods.put(
+    specs.forEach((node, pod) -> {
+      JsonNode uid = pod.json().at("/metadata/uid");
+      PodStatus status =
+          new PodStatus(
+              pod,
+              events.stream().filter(event -> event.at("/involvedObject/uid").equals(uid)).toList(),
+              now);
+      String image = pod.container().path("image").asText();
+      pods.put(
+          node,
+          new NodePod(
               node,
-              new NodePod(
-                  node,
-                  pod.name(),
-                  kubectl.words(),
-                  pod.role(),
-                  pod.container().path("name").asText(),
-                  status.held()
-                      ? image.substring(0, image.length() - NodePod.HELD.length())
-                      : image,
-                  status.state(),
-                  status.history(),
-                  pod.claims(),
-                  status.stranded() ? "" : status.reader(),
-                  pod.helper(status.stranded()),
-                  status.hold(),
-                  owners.of(pod),
-                  held > (status.held() ? 1 : 0)));
-        });
+              pod.name(),
+              kubectl.words(),
+              pod.role(),
+              pod.container().path("name").asText(),
+              status.held() ? image.substring(0, image.length() - NodePod.HELD.length()) : image,
+              status.state(),
+              status.history(),
+              pod.claims(),
+              status.stranded() ? "" : status.reader(),
+              pod.helper(status.stranded()),
+              status.hold(),
+              owners.of(pod),
+              held > (status.held() ? 1 : 0)));
+    });
     return new PodListing(specs, pods, current);
   }
 
@@ -274,10 +268,9 @@ public final class KubernetesCluster implements Pods, PortForwards.Targets {
       throw new HostException("its pod is not known now: " + failure);
     }
     return of(node)
-        .orElseThrow(
-            () ->
-                new HostException(
-                    "it has no pod in %s: it was deleted or scaled away".formatted(place())));
+        .orElseThrow(() ->
+            new HostException(
+                "it has no pod in %s: it was deleted or scaled away".formatted(place())));
   }
 
   @Override

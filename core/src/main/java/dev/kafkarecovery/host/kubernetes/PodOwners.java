@@ -128,7 +128,8 @@ final class PodOwners {
   private static List<String> patch(String resource, int partition, String formerAsJson) {
     String patch =
         """
-        {"metadata":{"annotations":{"%s":%s}},"spec":{"updateStrategy":{"rollingUpdate":{"partition":%d}}}}"""
+        {"metadata":{"annotations":{"%s":%s}},"spec":{"updateStrategy":{"rollingUpdate":{"partition":%d}}}}\
+        """
             .formatted(FORMER_PARTITION, formerAsJson, partition);
     return List.of("patch", MANAGER, resource, "--type=merge", "--patch=" + patch);
   }

@@ -149,13 +149,12 @@ public final class JournalFolder {
   private static boolean lives(long pid, Instant begun) {
     return ProcessHandle.of(pid)
         .filter(ProcessHandle::isAlive)
-        .filter(
-            process ->
-                process
-                    .info()
-                    .startInstant()
-                    .filter(start -> start.isAfter(begun.plus(SLACK)))
-                    .isEmpty())
+        .filter(process ->
+            process
+                .info()
+                .startInstant()
+                .filter(start -> start.isAfter(begun.plus(SLACK)))
+                .isEmpty())
         .isPresent();
   }
 }

@@ -183,12 +183,11 @@ public final class JournalReader {
                   (id, node) -> run.restoring.put(id, Json.value(node, OrderChange.class).set()));
       case "restore-order-answered" ->
           partitions(line)
-              .forEach(
-                  (id, answer) -> {
-                    if (Answer.errorIn(answer.asText()).equals(Answer.DONE.error())) {
-                      restored(id, run);
-                    }
-                  });
+              .forEach((id, answer) -> {
+                if (Answer.errorIn(answer.asText()).equals(Answer.DONE.error())) {
+                  restored(id, run);
+                }
+              });
       case "order-left" ->
           partitions(line)
               .keySet()
@@ -224,11 +223,10 @@ public final class JournalReader {
   /** A run of a hand-written plan may have no cluster ID. */
   private List<Run> sameCluster(Run run) {
     return runs.stream()
-        .filter(
-            other ->
-                other.clusterId.isEmpty()
-                    || run.clusterId.isEmpty()
-                    || other.clusterId.equals(run.clusterId))
+        .filter(other ->
+            other.clusterId.isEmpty()
+                || run.clusterId.isEmpty()
+                || other.clusterId.equals(run.clusterId))
         .toList();
   }
 

@@ -75,11 +75,10 @@ public final class ExternalElectionLedger {
     List<Election> all = new ArrayList<>(journalled);
     for (Entry entry : entries) {
       if (entry.election().isPresent() && (unproven || entry.found().proven())) {
-        all.removeIf(
-            election ->
-                journalled.contains(election)
-                    && entry.found().elected().isPresent()
-                    && election.divergence().epoch() == entry.found().epoch());
+        all.removeIf(election ->
+            journalled.contains(election)
+                && entry.found().elected().isPresent()
+                && election.divergence().epoch() == entry.found().epoch());
         all.add(entry.election().get());
       }
     }

@@ -80,10 +80,9 @@ public final class ReassignmentLedger {
     return move(partition.id())
         .filter(move -> !earlierMoves.contains(move.id()))
         .filter(move -> ReplicaMove.partlySent(partition, move.from(), move.to()))
-        .filter(
-            move ->
-                partition.replicas().stream()
-                    .allMatch(id -> move.to().contains(id) || partition.down().contains(id)));
+        .filter(move ->
+            partition.replicas().stream()
+                .allMatch(id -> move.to().contains(id) || partition.down().contains(id)));
   }
 
   /**

@@ -171,9 +171,8 @@ public final class RepairHistory {
     rewound.diverged(next);
     // An election is always the latest, so higher epochs are of an earlier topic or quorum.
     int lastReplaced = returned ? next.epoch() : Integer.MAX_VALUE;
-    known.removeIf(
-        old ->
-            old.divergence().epoch() >= next.epoch() && old.divergence().epoch() <= lastReplaced);
+    known.removeIf(old ->
+        old.divergence().epoch() >= next.epoch() && old.divergence().epoch() <= lastReplaced);
     known.add(
         new Election(next, at, new ArrayList<>(), returned ? Origin.RETURNED : Origin.JOURNALLED));
     known.sort(Comparator.comparingInt(election -> election.divergence().epoch()));
@@ -271,9 +270,8 @@ public final class RepairHistory {
   /** The events from which a later incident learns what is left to do, or was decided for good. */
   public List<RepairEvent> unfinished() {
     List<RepairEvent> events = new ArrayList<>(commits.values());
-    kept.forEach(
-        (key, commit) ->
-            events.add(new RepairEvent.CommitClosed(key.group(), key.id(), Optional.of(commit))));
+    kept.forEach((key, commit) ->
+        events.add(new RepairEvent.CommitClosed(key.group(), key.id(), Optional.of(commit))));
     for (String id : abandoned) {
       events.add(
           new RepairEvent.Reported(RepairResult.planned(new RepairChange.Abandon(id)).done()));
@@ -361,11 +359,10 @@ public final class RepairHistory {
   public Set<TopicPartition> withUnreadLogs() {
     Set<TopicPartition> ids = new HashSet<>(elections.keySet());
     external.proven().forEach(election -> ids.add(election.id()));
-    ids.removeIf(
-        id ->
-            elections(id).stream()
-                .flatMap(election -> election.divergence().branches().stream())
-                .allMatch(branch -> branch.to().isPresent()));
+    ids.removeIf(id ->
+        elections(id).stream()
+            .flatMap(election -> election.divergence().branches().stream())
+            .allMatch(branch -> branch.to().isPresent()));
     return ids;
   }
 

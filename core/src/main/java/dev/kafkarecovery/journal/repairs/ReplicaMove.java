@@ -50,10 +50,9 @@ public record ReplicaMove(
   /** The new replicas outside the ISR, including those of a reassignment that this one replaces. */
   public List<Integer> toCopy(PartitionHealth now) {
     List<Integer> open = new ArrayList<>(to);
-    open.removeIf(
-        id ->
-            now.isr().contains(id)
-                || (from.contains(id) && !partition.reassignment().adding().contains(id)));
+    open.removeIf(id ->
+        now.isr().contains(id)
+            || (from.contains(id) && !partition.reassignment().adding().contains(id)));
     return open;
   }
 

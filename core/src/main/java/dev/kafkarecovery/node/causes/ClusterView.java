@@ -68,12 +68,11 @@ public record ClusterView(
     List<PartitionState> kept = new ArrayList<>();
     for (PartitionState partition : described) {
       List<Replica> left = new ArrayList<>(partition.replicas());
-      left.removeIf(
-          replica ->
-              replica.broker() != node
-                  && lost.contains(replica.broker())
-                  && !replica.online()
-                  && !replica.log().isKnown());
+      left.removeIf(replica ->
+          replica.broker() != node
+              && lost.contains(replica.broker())
+              && !replica.online()
+              && !replica.log().isKnown());
       kept.add(left.isEmpty() ? partition : partition.withReplicas(left));
     }
     return new ClusterView(

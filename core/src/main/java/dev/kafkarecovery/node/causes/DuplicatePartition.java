@@ -57,10 +57,9 @@ record DuplicatePartition(LogFolder first, LogFolder second) implements DiskFaul
   private static String extent(LogFolder folder) {
     return folder
         .log()
-        .map(
-            log ->
-                "has offsets %d to %d and ends in epoch %d"
-                    .formatted(log.startOffset(), log.endOffset(), log.lastEpoch()))
+        .map(log ->
+            "has offsets %d to %d and ends in epoch %d"
+                .formatted(log.startOffset(), log.endOffset(), log.lastEpoch()))
         .orElse(folder.hasRecords() ? "cannot be read" : "is empty");
   }
 

@@ -115,12 +115,11 @@ public record MissingTopicId(LogFolder folder) implements DiskFault {
         .directoryOf(folder.path())
         .orElseThrow()
         .logs()
-        .forEach(
-            (other, log) -> {
-              if (other.topic().equals(id.topic())) {
-                log.topicId().ifPresent(ids::add);
-              }
-            });
+        .forEach((other, log) -> {
+          if (other.topic().equals(id.topic())) {
+            log.topicId().ifPresent(ids::add);
+          }
+        });
     return ids.size() == 1 ? ids.stream().findFirst() : Optional.empty();
   }
 }

@@ -136,12 +136,11 @@ record Ownership(ProbeInput evidence, StorageDirectory directory) {
       MetadataRecords records = evidence.records().get();
       directory
           .logs()
-          .forEach(
-              (id, folder) ->
-                  folder
-                      .topicId()
-                      .flatMap(topic -> records.directoryId(topic, id.partition()))
-                      .ifPresent(ids::add));
+          .forEach((id, folder) ->
+              folder
+                  .topicId()
+                  .flatMap(topic -> records.directoryId(topic, id.partition()))
+                  .ifPresent(ids::add));
     }
     return ids.size() == 1 ? ids.stream().findFirst() : Optional.empty();
   }
@@ -149,10 +148,9 @@ record Ownership(ProbeInput evidence, StorageDirectory directory) {
   /** Whether another directory of the node has this ID. */
   boolean takenElsewhere(String directoryId) {
     return evidence.directories().stream()
-        .anyMatch(
-            other ->
-                !other.path().equals(directory.path())
-                    && other.meta().directoryId().equals(directoryId));
+        .anyMatch(other ->
+            !other.path().equals(directory.path())
+                && other.meta().directoryId().equals(directoryId));
   }
 
   /** The partitions whose logs here have their topics' present IDs. */

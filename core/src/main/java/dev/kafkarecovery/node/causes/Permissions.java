@@ -87,12 +87,11 @@ record Permissions(Path path, long user, int count, List<FileOperation> operatio
       Set<String> unexpected = Set.copyOf(directory.unexpectedFiles());
       directory
           .entries()
-          .forEach(
-              (name, stat) -> {
-                if (!stat.directory() && !unexpected.contains(name)) {
-                  check(directory.path(), name, stat, /* owned= */ false);
-                }
-              });
+          .forEach((name, stat) -> {
+            if (!stat.directory() && !unexpected.contains(name)) {
+              check(directory.path(), name, stat, /* owned= */ false);
+            }
+          });
       directory.folders().forEach(this::check);
       return denied.isEmpty()
           ? Optional.empty()
@@ -113,12 +112,11 @@ record Permissions(Path path, long user, int count, List<FileOperation> operatio
       check(folder.path(), "", folder.stat(), whole);
       folder
           .files()
-          .forEach(
-              (name, stat) -> {
-                if (!stat.directory() && !folder.unexpected().contains(name)) {
-                  check(folder.path(), name, stat, whole);
-                }
-              });
+          .forEach((name, stat) -> {
+            if (!stat.directory() && !folder.unexpected().contains(name)) {
+              check(folder.path(), name, stat, whole);
+            }
+          });
     }
 
     /**

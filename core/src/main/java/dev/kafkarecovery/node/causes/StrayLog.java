@@ -99,11 +99,10 @@ record StrayLog(TopicPartition id, List<LogFolder> strays) implements DiskFault 
             .cluster()
             .map(view -> view.partitions().get(id))
             .map(PartitionState::leaderEpoch)
-            .or(
-                () ->
-                    evidence
-                        .records()
-                        .flatMap(records -> records.leaderEpoch(topicId(), id.partition())));
+            .or(() ->
+                evidence
+                    .records()
+                    .flatMap(records -> records.leaderEpoch(topicId(), id.partition())));
     return epoch.isPresent()
         && strays.get(0).lastEpoch().orElse(Integer.MIN_VALUE) >= epoch.get() - 1;
   }

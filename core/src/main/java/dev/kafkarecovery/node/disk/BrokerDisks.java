@@ -170,16 +170,14 @@ public final class BrokerDisks {
     view.clusterId = clusterId;
     view.membership = membership;
     view.lastUses.inheritConfirmations(lastUses);
-    byBroker.forEach(
-        (broker, reader) -> {
-          boolean sameCluster =
-              reader.stopped().disks().stream()
-                  .allMatch(other -> membership.belongs(other, clusterId));
-          if (!reader.outdated() && !reader.serving() && sameCluster && oldCopy(broker).isEmpty()) {
-            view.byBroker.put(broker, new DiskReader(broker, reader.stopped(), caches));
-            view.peers.add(broker);
-          }
-        });
+    byBroker.forEach((broker, reader) -> {
+      boolean sameCluster =
+          reader.stopped().disks().stream().allMatch(other -> membership.belongs(other, clusterId));
+      if (!reader.outdated() && !reader.serving() && sameCluster && oldCopy(broker).isEmpty()) {
+        view.byBroker.put(broker, new DiskReader(broker, reader.stopped(), caches));
+        view.peers.add(broker);
+      }
+    });
     nodes.forEach(view::include);
     return view;
   }

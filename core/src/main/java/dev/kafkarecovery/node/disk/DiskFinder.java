@@ -301,9 +301,8 @@ final class DiskFinder {
       return typed.stream().map(path -> path.replace("{id}", Integer.toString(broker))).toList();
     }
     Set<String> patterns = new LinkedHashSet<>(HostSearch.USUAL);
-    liveDirectories.forEach(
-        (live, paths) ->
-            paths.forEach(path -> patterns.add(KnownPaths.replaceId(path, live, "*"))));
+    liveDirectories.forEach((live, paths) ->
+        paths.forEach(path -> patterns.add(KnownPaths.replaceId(path, live, "*"))));
     return List.copyOf(patterns);
   }
 

@@ -131,9 +131,8 @@ final class DiskReader {
     StoppedBroker next = stopped.with(disk);
     earlier =
         Optional.of(earlier.orElse(stopped))
-            .filter(
-                before ->
-                    foundAgain && !disk.running() && next.lastServed().equals(before.lastServed()));
+            .filter(before ->
+                foundAgain && !disk.running() && next.lastServed().equals(before.lastServed()));
     stopped = next;
     owned = true;
   }
@@ -280,9 +279,8 @@ final class DiskReader {
     }
     notReadAgain
         .or(() -> notConfirmed)
-        .ifPresent(
-            why ->
-                missing.add(missing("an earlier reading stands, since a new one failed: " + why)));
+        .ifPresent(why ->
+            missing.add(missing("an earlier reading stands, since a new one failed: " + why)));
     missing.addAll(summarize(MissingEvidence.Kind.LOG_DIRS, stopped.damage()));
     missing.addAll(summarize(MissingEvidence.Kind.LOG_FILE, stopped.ignored()));
     return result;

@@ -181,10 +181,8 @@ final class LastUses {
   private List<DiskProof> earlier(DirectoryLogs disk) {
     Volume volume = Volume.of(disk);
     return proofs.directories().all(clusterId(disk)).stream()
-        .filter(
-            proof ->
-                volume.equals(
-                    new Volume(proof.broker(), proof.directory(), proof.servedAtSecond())))
+        .filter(proof ->
+            volume.equals(new Volume(proof.broker(), proof.directory(), proof.servedAtSecond())))
         .toList();
   }
 }

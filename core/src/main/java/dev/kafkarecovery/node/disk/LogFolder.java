@@ -45,15 +45,14 @@ public record LogFolder(Path path, Host.Stat stat, Map<String, Host.Stat> files,
         Optional<TopicPartition> partition, Optional<DiskLog> log, Map<String, Host.Stat> files) {
       this.partition = partition;
       this.log = log;
-      files.forEach(
-          (name, stat) -> {
-            if (KafkaFiles.segment(name)) {
-              segments.merge(KafkaFiles.offset(name), stat.size(), Math::max);
+      files.forEach((name, stat) -> {
+        if (KafkaFiles.segment(name)) {
+          segments.merge(KafkaFiles.offset(name), stat.size(), Math::max);
 
-            } else if (!stat.directory() && !KafkaFiles.ofLog(name)) {
-              (KafkaFiles.misnamed(name) ? misnamed : unexpected).add(name);
-            }
-          });
+        } else if (!stat.directory() && !KafkaFiles.ofLog(name)) {
+          (KafkaFiles.misnamed(name) ? misnamed : unexpected).add(name);
+        }
+      });
     }
 
     /** Reads the side files. It may be abandoned and repeated, as {@link Host#batch} demands. */

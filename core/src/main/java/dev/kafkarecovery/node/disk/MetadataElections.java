@@ -174,13 +174,11 @@ public final class MetadataElections {
       return;
     }
     Instant time = Instant.ofEpochMilli(timestamp);
-    partitions.forEach(
-        (key, partition) -> {
-          if (partition.lastInSync().equals(List.of(broker))) {
-            newDisks.add(
-                new NewDisk(id(key), key.topicId().toString(), broker, partition.epoch, time));
-          }
-        });
+    partitions.forEach((key, partition) -> {
+      if (partition.lastInSync().equals(List.of(broker))) {
+        newDisks.add(new NewDisk(id(key), key.topicId().toString(), broker, partition.epoch, time));
+      }
+    });
   }
 
   private TopicPartition id(PartitionKey key) {

@@ -74,13 +74,12 @@ public record MetadataEpochs(NavigableMap<Integer, Long> starts) {
   public Optional<Position> begunAgainIn(MetadataEpochs other) {
     return starts.entrySet().stream()
         .skip(1)
-        .filter(
-            own -> {
-              Long theirs = other.starts.get(own.getKey());
-              boolean mayBeMoved = other.starts.lowerKey(own.getKey()) == null;
-              return theirs != null
-                  && (theirs < own.getValue() || (theirs > own.getValue() && !mayBeMoved));
-            })
+        .filter(own -> {
+          Long theirs = other.starts.get(own.getKey());
+          boolean mayBeMoved = other.starts.lowerKey(own.getKey()) == null;
+          return theirs != null
+              && (theirs < own.getValue() || (theirs > own.getValue() && !mayBeMoved));
+        })
         .findFirst()
         .map(own -> new Position(own.getKey(), own.getValue()));
   }

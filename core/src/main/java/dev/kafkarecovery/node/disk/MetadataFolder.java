@@ -58,12 +58,11 @@ public record MetadataFolder(
           .forEach(match -> voters.put(Integer.valueOf(match.group(1)), ""));
     }
     Optional<MetadataLog.Content> content = scan.content().asOptional();
-    content.ifPresent(
-        known -> {
-          voters.putAll(known.voterDirectories());
-          records.beginsAt(scan.snapshotOffset());
-          records.endsAt(known.epoch(), known.endOffset());
-        });
+    content.ifPresent(known -> {
+      voters.putAll(known.voterDirectories());
+      records.beginsAt(scan.snapshotOffset());
+      records.endsAt(known.epoch(), known.endOffset());
+    });
     return new MetadataFolder(
         scan.fatalDamage(),
         corrupt,

@@ -163,13 +163,12 @@ public final class MetadataRecords {
 
   private <T> Map<TopicPartition, T> ofExistingTopics(Map<Key, T> values) {
     Map<TopicPartition, T> all = new HashMap<>();
-    values.forEach(
-        (key, value) -> {
-          String topic = names.get(key.topicId());
-          if (topic != null && key.topicId().equals(ids.get(topic))) {
-            all.put(new TopicPartition(topic, key.partition()), value);
-          }
-        });
+    values.forEach((key, value) -> {
+      String topic = names.get(key.topicId());
+      if (topic != null && key.topicId().equals(ids.get(topic))) {
+        all.put(new TopicPartition(topic, key.partition()), value);
+      }
+    });
     return all;
   }
 

@@ -212,10 +212,9 @@ public record NodeDisk(
   public boolean serves() {
     return stopped().disks().stream()
         .filter(disk -> !disk.logs().isEmpty())
-        .anyMatch(
-            disk ->
-                new ServingSigns(new DiskFile(host, disk.directory().path()))
-                    .serves(disk.servedAtSecond()));
+        .anyMatch(disk ->
+            new ServingSigns(new DiskFile(host, disk.directory().path()))
+                .serves(disk.servedAtSecond()));
   }
 
   /** Whether its broker has led or followed since the directories were listed. Does not wait. */
@@ -382,14 +381,13 @@ public record NodeDisk(
       LogFolder.Content content =
           new LogFolder.Content(
               id,
-              id.map(
-                  partition ->
-                      new DiskLog(
-                          partition,
-                          folder,
-                          DiskLog.Role.CURRENT,
-                          DirectoryCheckpoints.NONE,
-                          SegmentCache.unshared())),
+              id.map(partition ->
+                  new DiskLog(
+                      partition,
+                      folder,
+                      DiskLog.Role.CURRENT,
+                      DirectoryCheckpoints.NONE,
+                      SegmentCache.unshared())),
               files);
       content.read(folder, files);
       found.add(new LogFolder(folder.path(), folder.stat(), files, content));

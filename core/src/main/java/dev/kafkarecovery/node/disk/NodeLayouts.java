@@ -46,12 +46,11 @@ public final class NodeLayouts {
    */
   public Set<Integer> inUse() {
     Set<Integer> nodes = new HashSet<>();
-    known.forEach(
-        (node, layout) -> {
-          if (layout.configured()) {
-            nodes.add(node);
-          }
-        });
+    known.forEach((node, layout) -> {
+      if (layout.configured()) {
+        nodes.add(node);
+      }
+    });
     return nodes;
   }
 

@@ -92,20 +92,19 @@ public record RecoveryDamage(
       }
     }
 
-    byHost.forEach(
-        (host, all) ->
-            host.batch(
-                all,
-                work -> {
-                  try {
-                    work.segments()
-                        .firstDamage(bytes -> {})
-                        .ifPresent(at -> offsets.merge(work.log().id(), at, Math::min));
-                  } catch (IOException | UncheckedIOException | KafkaException e) {
-                    work.segments().cache().failed(e);
-                    unreadable.add(work.log().id());
-                  }
-                }));
+    byHost.forEach((host, all) ->
+        host.batch(
+            all,
+            work -> {
+              try {
+                work.segments()
+                    .firstDamage(bytes -> {})
+                    .ifPresent(at -> offsets.merge(work.log().id(), at, Math::min));
+              } catch (IOException | UncheckedIOException | KafkaException e) {
+                work.segments().cache().failed(e);
+                unreadable.add(work.log().id());
+              }
+            }));
     return new RecoveryDamage(
         offsets, List.copyOf(unreadable), unverified, possible || anyDamaged || !offsets.isEmpty());
   }
@@ -129,14 +128,13 @@ public record RecoveryDamage(
         try {
           var unused =
               log.recovered()
-                  .firstDamage(
-                      bytes -> {
-                        if (stop.getAsBoolean() || Thread.currentThread().isInterrupted()) {
-                          throw new CancellationException("the verification was stopped");
-                        }
-                        left.addAndGet(-bytes);
-                        activity.advance(bytes);
-                      });
+                  .firstDamage(bytes -> {
+                    if (stop.getAsBoolean() || Thread.currentThread().isInterrupted()) {
+                      throw new CancellationException("the verification was stopped");
+                    }
+                    left.addAndGet(-bytes);
+                    activity.advance(bytes);
+                  });
         } catch (IOException | UncheckedIOException | KafkaException e) {
           log.cache().failed(e);
           unreadable.add(log.id());

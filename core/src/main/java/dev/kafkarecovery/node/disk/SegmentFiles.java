@@ -29,11 +29,10 @@ record SegmentFiles(NavigableMap<Long, DiskFile> present, NavigableMap<Long, Dis
     folder.names().stream()
         .map(NAME::matcher)
         .filter(Matcher::matches)
-        .forEach(
-            name ->
-                suffixes
-                    .computeIfAbsent(Long.valueOf(name.group(1)), base -> new HashSet<>())
-                    .add(name.group(2)));
+        .forEach(name ->
+            suffixes
+                .computeIfAbsent(Long.valueOf(name.group(1)), base -> new HashSet<>())
+                .add(name.group(2)));
     SegmentFiles found = new SegmentFiles(new TreeMap<>(), new TreeMap<>());
     boolean cleaning = false;
     for (Map.Entry<Long, Set<String>> entry : suffixes.entrySet()) {

@@ -31,10 +31,9 @@ record ServingSigns(DiskFile directory) {
       // A start creates a missing file empty, and both times are rounded.
       return Optional.of(
           host.stat(directory.path().resolve(KafkaFiles.HIGH_WATERMARKS))
-              .filter(
-                  file ->
-                      file.size() > 0
-                          && file.modified().getEpochSecond() > started.get().getEpochSecond() + 1)
+              .filter(file ->
+                  file.size() > 0
+                      && file.modified().getEpochSecond() > started.get().getEpochSecond() + 1)
               .isPresent());
     } catch (IOException e) {
       return Optional.of(true);

@@ -313,14 +313,13 @@ record StoppedBroker(List<DirectoryLogs> disks) {
   private static void run(Map<Host, List<Runnable>> byHost, String unit) {
     Activity activity = Activity.current();
     activity.expect(byHost.values().stream().mapToInt(List::size).sum(), unit);
-    byHost.forEach(
-        (host, all) ->
-            host.batch(
-                all,
-                work -> {
-                  work.run();
-                  activity.advance(1);
-                }));
+    byHost.forEach((host, all) ->
+        host.batch(
+            all,
+            work -> {
+              work.run();
+              activity.advance(1);
+            }));
   }
 
   /** The logs that Kafka loads for these partitions, in the order of their names. */

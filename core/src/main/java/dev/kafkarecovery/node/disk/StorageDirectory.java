@@ -281,12 +281,11 @@ public final class StorageDirectory {
   /** The names of the files at its top that Kafka neither wrote nor reads. */
   public List<String> unexpectedFiles() {
     List<String> names = new ArrayList<>();
-    entries.forEach(
-        (name, file) -> {
-          if (!file.directory() && !KafkaFiles.file(name)) {
-            names.add(name);
-          }
-        });
+    entries.forEach((name, file) -> {
+      if (!file.directory() && !KafkaFiles.file(name)) {
+        names.add(name);
+      }
+    });
     return names;
   }
 

@@ -112,11 +112,10 @@ public final class BrokerRun {
   void heartbeatAnswered() {
     signs
         .values()
-        .removeIf(
-            sighting ->
-                !dead
-                    && sighting.fault().retried()
-                    && sighting.fault().cause().is(Trait.NEEDS_CONTROLLER));
+        .removeIf(sighting ->
+            !dead
+                && sighting.fault().retried()
+                && sighting.fault().cause().is(Trait.NEEDS_CONTROLLER));
   }
 
   Set<OrdinaryEvent> events() {
@@ -316,9 +315,8 @@ public final class BrokerRun {
         .filter(sighting -> controller || !sighting.fault().cause().is(Trait.OF_CONTROLLER))
         .filter(
             sighting -> end - sighting.second() <= (sighting.warning() ? WARNING_HEALED : HEALED))
-        .filter(
-            sighting ->
-                sighting.fault().weight() != Cause.Weight.INCIDENTAL || mayBeFatal(sighting));
+        .filter(sighting ->
+            sighting.fault().weight() != Cause.Weight.INCIDENTAL || mayBeFatal(sighting));
   }
 
   /** A mere warning counts only if the broker then gave up. */

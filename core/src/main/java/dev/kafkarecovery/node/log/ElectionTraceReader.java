@@ -238,11 +238,10 @@ public final class ElectionTraceReader implements ElectionSources {
     ElectionTraces found = await(named);
     List<Broker> reachable =
         health.cluster().brokers().stream()
-            .filter(
-                broker ->
-                    broker.live()
-                        && !health.silent().contains(broker.id())
-                        && disks.hasShell(broker.id()))
+            .filter(broker ->
+                broker.live()
+                    && !health.silent().contains(broker.id())
+                    && disks.hasShell(broker.id()))
             .limit(BROKERS_TRIED)
             .toList();
     for (Broker broker : reachable) {
@@ -302,15 +301,10 @@ public final class ElectionTraceReader implements ElectionSources {
                   all -> all.of(node.id()).map(log -> log.elections(node.id())));
           found
               .asOptional()
-              .ifPresent(
-                  traces ->
-                      parts.add(
-                          new ElectionTraces(
-                              traces.elections(),
-                              List.of(),
-                              List.of(),
-                              Set.of(),
-                              StorageTraces.NONE)));
+              .ifPresent(traces ->
+                  parts.add(
+                      new ElectionTraces(
+                          traces.elections(), List.of(), List.of(), Set.of(), StorageTraces.NONE)));
         }
       }
     } catch (IOException e) {

@@ -40,15 +40,13 @@ final class LoadEstimate {
       // The disk may be mounted under another path, so a directory is known by its logs.
       Optional<List<TopicPartition>> loaded = directory.loaded();
       Optional<Map<TopicPartition, NavigableMap<Long, Long>>> disk =
-          loaded.flatMap(
-              done ->
-                  unmatched.stream()
-                      .filter(
-                          logs ->
-                              done.isEmpty()
-                                  ? logs.size() == directory.total()
-                                  : logs.containsKey(done.get(0)))
-                      .findFirst());
+          loaded.flatMap(done ->
+              unmatched.stream()
+                  .filter(logs ->
+                      done.isEmpty()
+                          ? logs.size() == directory.total()
+                          : logs.containsKey(done.get(0)))
+                  .findFirst());
       disk.ifPresent(unmatched::remove);
       times.add(
           disk.isPresent() && directory.left() > 0

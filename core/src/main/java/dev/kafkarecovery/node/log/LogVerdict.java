@@ -118,10 +118,9 @@ public final class LogVerdict {
       verdict.notes.add("This is container %s.".formatted(containers.get(0)));
       containers.stream()
           .skip(1)
-          .forEach(
-              name ->
-                  verdict.notes.add(
-                      "Container %s has errors too: give its lines alone.".formatted(name)));
+          .forEach(name ->
+              verdict.notes.add(
+                  "Container %s has errors too: give its lines alone.".formatted(name)));
     }
     BrokerRecovery judged = verdict.verdict(alone, seenStarting);
     return judged.with(judged.start().withSuspects(verdict.suspects));
@@ -174,11 +173,10 @@ public final class LogVerdict {
       log.directories().stream()
           .filter(DEFAULT_DIRECTORY.asMatchPredicate())
           .findFirst()
-          .ifPresent(
-              directory ->
-                  notes.add(
-                      "Its data is in %s. Unless that is on a volume, copy it before you recreate a container or restart the host."
-                          .formatted(directory)));
+          .ifPresent(directory ->
+              notes.add(
+                  "Its data is in %s. Unless that is on a volume, copy it before you recreate a container or restart the host."
+                      .formatted(directory)));
       return lockHeld() && !alone && !run.failedOn(Causes.LOCK)
           ? uncertain(
               "its log ends with a failure (%s), but a process holds its lock"

@@ -91,14 +91,9 @@ final class LoggedElections {
         .ifPresent(
             found -> truncated(partition(found), number(found, 4), offset(found, 3), 0, line));
     line.find("below high watermark", COMMITTED)
-        .ifPresent(
-            found ->
-                truncated(
-                    partition(found),
-                    ReplicaLog.NO_EPOCH,
-                    offset(found, 3),
-                    offset(found, 4),
-                    line));
+        .ifPresent(found ->
+            truncated(
+                partition(found), ReplicaLog.NO_EPOCH, offset(found, 3), offset(found, 4), line));
   }
 
   private void loaded(MatchResult found) {

@@ -103,15 +103,14 @@ public final class NodeLogs {
   /** Those of Kafka nodes, by container. If none is recognized, the only log. */
   private Map<String, ServerLog> ofNodes() {
     Map<String, ServerLog> nodes = new LinkedHashMap<>();
-    logs.forEach(
-        (name, log) -> {
-          boolean likely = NODE_NAME.matcher(name).find() || log.whole() || log.gaveUp();
-          if ((likely && !OTHER_NAME.matcher(name).find())
-              || log.launched()
-              || !log.probableNodes().isEmpty()) {
-            nodes.put(name, log);
-          }
-        });
+    logs.forEach((name, log) -> {
+      boolean likely = NODE_NAME.matcher(name).find() || log.whole() || log.gaveUp();
+      if ((likely && !OTHER_NAME.matcher(name).find())
+          || log.launched()
+          || !log.probableNodes().isEmpty()) {
+        nodes.put(name, log);
+      }
+    });
     if (nodes.isEmpty()) {
       nodes.putAll(logs);
       if (nodes.size() > 1) {
@@ -143,12 +142,11 @@ public final class NodeLogs {
   List<String> unnamedFailures() {
     List<String> names = new ArrayList<>();
     ofNodes()
-        .forEach(
-            (name, log) -> {
-              if (log.probableNodes().isEmpty() && log.endsInError()) {
-                names.add(name);
-              }
-            });
+        .forEach((name, log) -> {
+          if (log.probableNodes().isEmpty() && log.endsInError()) {
+            names.add(name);
+          }
+        });
     return names;
   }
 

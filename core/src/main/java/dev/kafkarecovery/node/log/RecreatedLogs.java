@@ -84,9 +84,8 @@ final class RecreatedLogs {
   StorageTraces traces(int broker) {
     List<StorageTraces.NewDisk> disks = new ArrayList<>();
     if (zooKeeper) {
-      created.forEach(
-          (id, log) ->
-              disks.add(new StorageTraces.NewDisk(id, "", broker, ReplicaLog.NO_EPOCH, log.at())));
+      created.forEach((id, log) ->
+          disks.add(new StorageTraces.NewDisk(id, "", broker, ReplicaLog.NO_EPOCH, log.at())));
     }
     return new StorageTraces(disks, Set.of(), /* sinceCreation= */ false, List.of(), Set.of());
   }

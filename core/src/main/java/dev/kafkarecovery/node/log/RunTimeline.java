@@ -49,14 +49,13 @@ final class RunTimeline {
   double now() {
     if (!untimed.isEmpty()) {
       LogTime.in(untimed)
-          .ifPresent(
-              found -> {
-                if (time.isEmpty()) {
-                  runs.forEach(run -> run.date(found.second()));
-                }
-                time = Optional.of(found);
-                second = found.second();
-              });
+          .ifPresent(found -> {
+            if (time.isEmpty()) {
+              runs.forEach(run -> run.date(found.second()));
+            }
+            time = Optional.of(found);
+            second = found.second();
+          });
       untimed = "";
     }
     return second;

@@ -84,12 +84,11 @@ final class GaugeCollector {
 
   RecoveryGauges gauges() {
     List<LogDir> dirs = new ArrayList<>();
-    byDir.forEach(
-        (path, gauges) -> {
-          if (!path.isEmpty() || gauges.containsKey(Gauge.REMAINING_LOGS)) {
-            dirs.add(logDir(path, value(gauges, Gauge.REMAINING_LOGS), gauges));
-          }
-        });
+    byDir.forEach((path, gauges) -> {
+      if (!path.isEmpty() || gauges.containsKey(Gauge.REMAINING_LOGS)) {
+        dirs.add(logDir(path, value(gauges, Gauge.REMAINING_LOGS), gauges));
+      }
+    });
     Map<Gauge, Double> broker = byDir.getOrDefault("", Map.of());
     OptionalDouble counted = value(broker, Gauge.BROKER_REMAINING_LOGS);
     if (counted.orElse(0) > 0 && dirs.stream().allMatch(dir -> dir.logsLeft().isEmpty())) {

@@ -64,9 +64,8 @@ final class MetricsPage {
       STATE_FIELD
           .matcher(line)
           .results()
-          .forEach(
-              field ->
-                  Gauge.named(field.group(1)).ifPresent(gauge -> add(gauge, "", field.group(2))));
+          .forEach(field ->
+              Gauge.named(field.group(1)).ifPresent(gauge -> add(gauge, "", field.group(2))));
       anySample = true;
       strimzi = true;
       return;

@@ -59,11 +59,10 @@ public record SourceAddresses(Kind kind, String text) {
     String urls =
         ENTRY
             .matcher(typed)
-            .replaceAll(
-                entry ->
-                    entry.group(2).matches("\\d+")
-                        ? "$1http://{host}:$2/metrics"
-                        : "$1http://$2/metrics");
+            .replaceAll(entry ->
+                entry.group(2).matches("\\d+")
+                    ? "$1http://{host}:$2/metrics"
+                    : "$1http://$2/metrics");
     return List.of(new SourceAddresses(Kind.JMX, typed), new SourceAddresses(Kind.EXPORTER, urls));
   }
 

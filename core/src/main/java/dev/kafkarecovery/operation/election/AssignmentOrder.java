@@ -65,16 +65,15 @@ public final class AssignmentOrder {
     Map<TopicPartition, OrderChange> earlier = new HashMap<>(changes);
     wanted.forEach((id, change) -> changes.merge(id, change, OrderChange::then));
     Map<TopicPartition, Answer> answers = requests.setOrders(wanted);
-    answers.forEach(
-        (id, answer) -> {
-          if (answer.status() == Status.DONE) {
-            acknowledged.add(id);
-          } else if (answer.status() == Status.REFUSED) {
-            // What an earlier request had set still stands.
-            changes.remove(id);
-            Optional.ofNullable(earlier.get(id)).ifPresent(set -> changes.put(id, set));
-          }
-        });
+    answers.forEach((id, answer) -> {
+      if (answer.status() == Status.DONE) {
+        acknowledged.add(id);
+      } else if (answer.status() == Status.REFUSED) {
+        // What an earlier request had set still stands.
+        changes.remove(id);
+        Optional.ofNullable(earlier.get(id)).ifPresent(set -> changes.put(id, set));
+      }
+    });
     return answers;
   }
 
@@ -173,9 +172,8 @@ public final class AssignmentOrder {
 
   /** What is known of each change, at any time. */
   List<OrderResult> results() {
-    changes.forEach(
-        (id, change) ->
-            results.putIfAbsent(id, new OrderResult(id, change.before(), Code.NOT_SENT, "")));
+    changes.forEach((id, change) ->
+        results.putIfAbsent(id, new OrderResult(id, change.before(), Code.NOT_SENT, "")));
     return List.copyOf(results.values());
   }
 
@@ -189,20 +187,19 @@ public final class AssignmentOrder {
       throws InterruptedException {
     Set<TopicPartition> sent = new HashSet<>();
     Map<TopicPartition, Answer> answers = requests.restoreOrders(ready);
-    ready.forEach(
-        (id, change) -> {
-          Answer answer = answers.getOrDefault(id, SentElections.NO_ANSWER);
-          String detail = answer.status() == Status.DONE ? "" : answer.text();
-          OrderResult refused = new OrderResult(id, change.before(), Code.REFUSED, detail);
-          switch (answer.status()) {
-            case REFUSED, TOO_LARGE -> settle(refused);
-            case NOT_TAKEN -> results.put(id, refused);
-            case DONE, NOT_NEEDED, UNKNOWN -> {
-              results.put(id, refused.with(Code.NOT_VERIFIED));
-              sent.add(id);
-            }
-          }
-        });
+    ready.forEach((id, change) -> {
+      Answer answer = answers.getOrDefault(id, SentElections.NO_ANSWER);
+      String detail = answer.status() == Status.DONE ? "" : answer.text();
+      OrderResult refused = new OrderResult(id, change.before(), Code.REFUSED, detail);
+      switch (answer.status()) {
+        case REFUSED, TOO_LARGE -> settle(refused);
+        case NOT_TAKEN -> results.put(id, refused);
+        case DONE, NOT_NEEDED, UNKNOWN -> {
+          results.put(id, refused.with(Code.NOT_VERIFIED));
+          sent.add(id);
+        }
+      }
+    });
     return sent;
   }
 }

@@ -71,9 +71,8 @@ public record BrokerWait(
     return proposal.plan().elections().stream()
         .filter(election -> !election.losesNothing() && !partitions.contains(election.id()))
         .map(election -> Objects.requireNonNull(proposal.decisions().get(election.id())))
-        .filter(
-            decision ->
-                decision.kind() != Decision.Kind.ELECT_IN_SYNC && !decision.brokers().isEmpty())
+        .filter(decision ->
+            decision.kind() != Decision.Kind.ELECT_IN_SYNC && !decision.brokers().isEmpty())
         .toList();
   }
 

@@ -80,9 +80,8 @@ final class ControllerRequests {
   Map<TopicPartition, Answer> restoreOrders(Map<TopicPartition, OrderChange> changes)
       throws InterruptedException {
     Map<TopicPartition, OrderChange> back = new HashMap<>();
-    changes.forEach(
-        (id, change) ->
-            back.put(id, new OrderChange(change.set(), change.restored(), Optional.empty())));
+    changes.forEach((id, change) ->
+        back.put(id, new OrderChange(change.set(), change.restored(), Optional.empty())));
     return send("restore-order", back, part -> cluster.assign(orders(part)));
   }
 
@@ -112,12 +111,11 @@ final class ControllerRequests {
     answers.forEach((id, answer) -> errors.put(id, answer.text()));
     journal.write(name + "-answered", Map.of("partitions", byName(errors)));
     List<TopicPartition> tooLarge = new ArrayList<>();
-    answers.forEach(
-        (id, answer) -> {
-          if (answer.status() == Status.TOO_LARGE) {
-            tooLarge.add(id);
-          }
-        });
+    answers.forEach((id, answer) -> {
+      if (answer.status() == Status.TOO_LARGE) {
+        tooLarge.add(id);
+      }
+    });
     if (tooLarge.size() > 1) {
       int half = tooLarge.size() / 2;
       answers.putAll(send(name, only(all, tooLarge.subList(0, half)), fields, request));

@@ -117,14 +117,8 @@ public final class ElectionOperation extends LeaderOperation {
     List<PlannedElection> overLimit = new ArrayList<>();
     List<Checked> checked =
         plan.elections().parallelStream()
-            .map(
-                election ->
-                    check(
-                        election,
-                        Optional.ofNullable(byId.get(election.id())),
-                        plan,
-                        snapshot,
-                        wait))
+            .map(election ->
+                check(election, Optional.ofNullable(byId.get(election.id())), plan, snapshot, wait))
             .toList();
     for (Checked result : checked) {
       if (result.unsent().isPresent()) {

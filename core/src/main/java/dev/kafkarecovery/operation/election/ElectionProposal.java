@@ -87,9 +87,8 @@ public record ElectionProposal(
     return plan.elections().stream().allMatch(election -> election.id().internal())
         ? List.of()
         : snapshot.partitions().stream()
-            .filter(
-                partition ->
-                    partition.offline() && partition.id().topic().equals(ClusterHealth.OFFSETS))
+            .filter(partition ->
+                partition.offline() && partition.id().topic().equals(ClusterHealth.OFFSETS))
             .map(PartitionState::id)
             .toList();
   }
@@ -126,12 +125,11 @@ public record ElectionProposal(
   public long offloaded() {
     return plan.elections().stream()
         .filter(election -> state(election).offloaded() && !copied.contains(election.id()))
-        .mapToLong(
-            election ->
-                Truncation.offloaded(
-                    state(election),
-                    election.leader(),
-                    ReplicaRanking.rank(state(election)).get(0).broker()))
+        .mapToLong(election ->
+            Truncation.offloaded(
+                state(election),
+                election.leader(),
+                ReplicaRanking.rank(state(election)).get(0).broker()))
         .sum();
   }
 
@@ -193,9 +191,8 @@ public record ElectionProposal(
       PartitionState partition = state(election);
       Removal.of(partition, election)
           .differences()
-          .forEach(
-              (broker, from) ->
-                  logs.add(LogTail.of(partition, partition.replica(broker).orElseThrow(), from)));
+          .forEach((broker, from) ->
+              logs.add(LogTail.of(partition, partition.replica(broker).orElseThrow(), from)));
     }
     return logs;
   }
@@ -232,15 +229,10 @@ public record ElectionProposal(
   /** The partitions of __consumer_offsets that lose everything to a leader without any record. */
   public List<TopicPartition> withoutCommits() {
     return plan.elections().stream()
-        .filter(
-            election ->
-                election.id().topic().equals(ClusterHealth.OFFSETS) && !election.losesNothing())
-        .filter(
-            election ->
-                state(election)
-                    .log(election.leader())
-                    .filter(log -> log.endOffset() == 0)
-                    .isPresent())
+        .filter(election ->
+            election.id().topic().equals(ClusterHealth.OFFSETS) && !election.losesNothing())
+        .filter(election ->
+            state(election).log(election.leader()).filter(log -> log.endOffset() == 0).isPresent())
         .map(PlannedElection::id)
         .toList();
   }
@@ -249,27 +241,25 @@ public record ElectionProposal(
   List<RepairEvent> evidence() {
     var committed = clients.orElse(AffectedClients.UNKNOWN).committed();
     return plan.elections().parallelStream()
-        .flatMap(
-            election ->
-                RepairEvent.beforeElection(
-                    Divergence.of(state(election), election.leader(), election.loss()),
-                    committed.getOrDefault(election.id(), Map.of()))
-                    .stream())
+        .flatMap(election ->
+            RepairEvent.beforeElection(
+                Divergence.of(state(election), election.leader(), election.loss()),
+                committed.getOrDefault(election.id(), Map.of()))
+                .stream())
         .toList();
   }
 
   List<IncidentEvent.Decided> decided() {
     return plan.elections().parallelStream()
-        .map(
-            election ->
-                new IncidentEvent.Decided(
-                    election.id(),
-                    election.leader(),
-                    overrides(election),
-                    election.note(),
-                    !newReplicas.isEmpty(),
-                    impact(election),
-                    unreadLastLeader(state(election))))
+        .map(election ->
+            new IncidentEvent.Decided(
+                election.id(),
+                election.leader(),
+                overrides(election),
+                election.note(),
+                !newReplicas.isEmpty(),
+                impact(election),
+                unreadLastLeader(state(election))))
         .toList();
   }
 

@@ -70,13 +70,11 @@ final class ElectionRun implements AutoCloseable {
     // A directory that the user named is opened at once, so that nothing is sent if it is unusable.
     try {
       salvager =
-          NotStartedException.guarding(
-              () ->
-                  target.map(
-                      target ->
-                          target.folderPerRun() || target.bestEffort()
-                              ? new Salvager(target.directory(), clusterId, logs)
-                              : Salvager.open(target.directory(), clusterId, logs)));
+          NotStartedException.guarding(() ->
+              target.map(target ->
+                  target.folderPerRun() || target.bestEffort()
+                      ? new Salvager(target.directory(), clusterId, logs)
+                      : Salvager.open(target.directory(), clusterId, logs)));
       salvager.ifPresent(context::configure);
       target
           .filter(named -> !named.folderPerRun())
@@ -123,21 +121,17 @@ final class ElectionRun implements AutoCloseable {
 
   /** Saves records and journals which; empty without a salvage directory. */
   Optional<RecordSaver> saver() {
-    return salvager.map(
-        salvager ->
-            (removals, stop) -> {
-              SalvageTarget where = target.orElseThrow();
-              RecordSaver.Saved outcome =
-                  (where.bestEffort() ? new BestEffortSaver(salvager) : salvager)
-                      .save(removals, stop);
-              for (SavedContent content : salvager.takeContents()) {
-                saved = true;
-                add(
-                    new IncidentEvent.Saved(
-                        content, where.directory().toAbsolutePath().toString()));
-              }
-              return where.bestEffort() ? outcome : withVanished(outcome, removals);
-            });
+    return salvager.map(salvager ->
+        (removals, stop) -> {
+          SalvageTarget where = target.orElseThrow();
+          RecordSaver.Saved outcome =
+              (where.bestEffort() ? new BestEffortSaver(salvager) : salvager).save(removals, stop);
+          for (SavedContent content : salvager.takeContents()) {
+            saved = true;
+            add(new IncidentEvent.Saved(content, where.directory().toAbsolutePath().toString()));
+          }
+          return where.bestEffort() ? outcome : withVanished(outcome, removals);
+        });
   }
 
   /**

@@ -140,11 +140,9 @@ public final class EmptyReplicas {
         List<Integer> unregistered =
             now.brokers(replica -> replica.is(Replica.Restriction.UNREGISTERED));
         Optional.ofNullable(before.get(id))
-            .ifPresent(
-                old ->
-                    undo.put(
-                        id,
-                        old.stream().filter(broker -> !unregistered.contains(broker)).toList()));
+            .ifPresent(old ->
+                undo.put(
+                    id, old.stream().filter(broker -> !unregistered.contains(broker)).toList()));
       } else if (!now.assignment().containsAll(replicas(id))) {
         before.putIfAbsent(id, now.assignment());
         assign.put(id, replicas(id));
@@ -156,24 +154,22 @@ public final class EmptyReplicas {
     }
     requests
         .assign(undo, wanted)
-        .forEach(
-            (id, answer) ->
-                note(
-                    id,
-                    ResultCode.REPLICA_RETURNED,
-                    OptionalInt.empty(),
-                    answer.status() == Status.DONE ? "" : answer.text()));
+        .forEach((id, answer) ->
+            note(
+                id,
+                ResultCode.REPLICA_RETURNED,
+                OptionalInt.empty(),
+                answer.status() == Status.DONE ? "" : answer.text()));
     if (!led.isEmpty()) {
       // Not by the snapshot: it also lists replicas that are only on disks.
       cluster
           .leaders(Set.copyOf(led.keySet()), settings.readTimeout())
-          .forEach(
-              (id, shown) -> {
-                if (shown.replicas().size() > replicas(id).size()) {
-                  led.remove(id);
-                  assign.put(id, replicas(id));
-                }
-              });
+          .forEach((id, shown) -> {
+            if (shown.replicas().size() > replicas(id).size()) {
+              led.remove(id);
+              assign.put(id, replicas(id));
+            }
+          });
     }
     requests.assign(assign, before).forEach(this::answered);
     requests
@@ -183,13 +179,12 @@ public final class EmptyReplicas {
               elected.addAll(ids);
               ids.forEach(id -> answered(id, SentElections.NO_ANSWER));
             })
-        .forEach(
-            (id, answer) -> {
-              if (answer.status() == Status.NOT_TAKEN || answer.status() == Status.REFUSED) {
-                elected.remove(id);
-              }
-              answered(id, answer);
-            });
+        .forEach((id, answer) -> {
+          if (answer.status() == Status.NOT_TAKEN || answer.status() == Status.REFUSED) {
+            elected.remove(id);
+          }
+          answered(id, answer);
+        });
     for (TopicPartition id : cluster.served(led, settings.readTimeout())) {
       note(id, ResultCode.ELECTED, OptionalInt.of(Objects.requireNonNull(led.get(id))), "");
       open.remove(id);
@@ -214,11 +209,10 @@ public final class EmptyReplicas {
     List<Integer> fresh = replicas(now.id());
     return now.offline()
         ? now.replicas().stream()
-            .anyMatch(
-                replica ->
-                    replica.online()
-                        && !fresh.contains(replica.broker())
-                        && !replica.log().isUnknown(Reason.NO_REPLICA))
+            .anyMatch(replica ->
+                replica.online()
+                    && !fresh.contains(replica.broker())
+                    && !replica.log().isUnknown(Reason.NO_REPLICA))
         : !fresh.contains(now.leader().orElse(-1));
   }
 

@@ -52,13 +52,12 @@ public final class Reassignments {
         }
         request
             .send(open)
-            .forEach(
-                (id, answer) -> {
-                  answers.put(id, answer);
-                  if (answer.status() != Answer.Status.NOT_TAKEN) {
-                    open.remove(id);
-                  }
-                });
+            .forEach((id, answer) -> {
+              answers.put(id, answer);
+              if (answer.status() != Answer.Status.NOT_TAKEN) {
+                open.remove(id);
+              }
+            });
       }
     }
     return answers;

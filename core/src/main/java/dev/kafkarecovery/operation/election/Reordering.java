@@ -165,12 +165,11 @@ final class Reordering {
             ? election.partition()
             : election.partition().mapReplicas(this::markUnregistered);
     return ControllerRule.orderFor(partition, election.election().leader())
-        .map(
-            order ->
-                new OrderChange(
-                    partition.assignment(),
-                    order,
-                    partition.reassignment().asOptional().filter(Reassignment::inFlight)));
+        .map(order ->
+            new OrderChange(
+                partition.assignment(),
+                order,
+                partition.reassignment().asOptional().filter(Reassignment::inFlight)));
   }
 
   private static boolean needsReorder(ReadyElection election) {
@@ -184,16 +183,15 @@ final class Reordering {
   /** A note for each unregistered broker that was removed from assignments. */
   List<Note> notes() {
     return removed.entrySet().stream()
-        .map(
-            entry ->
-                new Note(
-                    Note.Kind.UNREGISTERED,
-                    "broker %d from %s"
-                        .formatted(
-                            entry.getKey(),
-                            entry.getValue().size() == 1
-                                ? entry.getValue().iterator().next()
-                                : entry.getValue().size() + " partitions")))
+        .map(entry ->
+            new Note(
+                Note.Kind.UNREGISTERED,
+                "broker %d from %s"
+                    .formatted(
+                        entry.getKey(),
+                        entry.getValue().size() == 1
+                            ? entry.getValue().iterator().next()
+                            : entry.getValue().size() + " partitions")))
         .toList();
   }
 

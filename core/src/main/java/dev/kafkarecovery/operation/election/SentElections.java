@@ -155,10 +155,8 @@ final class SentElections {
     Set<TopicPartition> served = cluster.served(expected, LEADER_TIMEOUT);
     for (TopicPartition id : served) {
       Optional.ofNullable(open.get(id))
-          .ifPresent(
-              election ->
-                  settle(
-                      election, ResultCode.ELECTED, OptionalInt.of(election.election().leader())));
+          .ifPresent(election ->
+              settle(election, ResultCode.ELECTED, OptionalInt.of(election.election().leader())));
     }
     if (!served.isEmpty()) {
       return;

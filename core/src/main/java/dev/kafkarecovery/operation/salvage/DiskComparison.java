@@ -157,11 +157,10 @@ public final class DiskComparison {
         // Other live replicas follow the leader, and may be behind for a moment.
         List<Replica> compared =
             partition.replicas().stream()
-                .filter(
-                    replica ->
-                        replica.broker() == leader
-                            || (replica.onDisk()
-                                && !expired(partition, replica, policies, snapshot.takenAt())))
+                .filter(replica ->
+                    replica.broker() == leader
+                        || (replica.onDisk()
+                            && !expired(partition, replica, policies, snapshot.takenAt())))
                 .toList();
         removals.add(
             new Removal(

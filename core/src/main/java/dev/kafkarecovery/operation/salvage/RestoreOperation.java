@@ -89,11 +89,10 @@ public final class RestoreOperation implements Operation<RestoreProgress, Restor
       LongSupplier newId =
           () -> planner.ask("no producer ID was granted", TopicClient::newProducerId, stop);
       RestoreLock.Producer producer =
-          NotStartedException.guarding(
-              () ->
-                  plain
-                      ? new RestoreLock.Producer(newId.getAsLong(), /* reused= */ false)
-                      : lock.producer(context.log().clusterId(), newId));
+          NotStartedException.guarding(() ->
+              plain
+                  ? new RestoreLock.Producer(newId.getAsLong(), /* reused= */ false)
+                  : lock.producer(context.log().clusterId(), newId));
       // Read under the lock: another restore may have been killed since the review.
       KeyLedger keys = context.log().history().salvage().keys();
       new RestoreWorkers(

@@ -258,39 +258,37 @@ public record RestorePlanner(RecoveryContext context) {
             : recognize(salvage, names, topics, options, history);
     boolean ownCluster = ofThisCluster(salvage);
     Map<TopicPartition, List<RestoreTask.Source>> byTarget = new TreeMap<>();
-    ranges.forEach(
-        (id, own) -> {
-          String name = options.topic().orElse(id.topic());
-          TopicInfo topic = topics.get(name);
-          // A source partition that no longer exists is a blocker, and never another partition.
-          int partition =
-              topic == null || options.topic().isEmpty()
-                  ? id.partition()
-                  : id.partition() % topic.partitions().size();
-          byTarget
-              .computeIfAbsent(new TopicPartition(name, partition), any -> new ArrayList<>())
-              .add(
-                  new RestoreTask.Source(
-                      id,
-                      salvage.with(own),
-                      ownCluster ? history.offlineEpochs(id) : Set.of(),
-                      ownCluster ? history.salvage().known(id) : KnownRecords.NONE,
-                      history.salvage().restored(id, name),
-                      located(history.repairs().elections(id)),
-                      dismissed.containsAll(own)));
-        });
+    ranges.forEach((id, own) -> {
+      String name = options.topic().orElse(id.topic());
+      TopicInfo topic = topics.get(name);
+      // A source partition that no longer exists is a blocker, and never another partition.
+      int partition =
+          topic == null || options.topic().isEmpty()
+              ? id.partition()
+              : id.partition() % topic.partitions().size();
+      byTarget
+          .computeIfAbsent(new TopicPartition(name, partition), any -> new ArrayList<>())
+          .add(
+              new RestoreTask.Source(
+                  id,
+                  salvage.with(own),
+                  ownCluster ? history.offlineEpochs(id) : Set.of(),
+                  ownCluster ? history.salvage().known(id) : KnownRecords.NONE,
+                  history.salvage().restored(id, name),
+                  located(history.repairs().elections(id)),
+                  dismissed.containsAll(own)));
+    });
     List<RestoreTask> tasks = new ArrayList<>();
     // Without headers a run resumes by position, so it must go source by source.
-    byTarget.forEach(
-        (target, sources) -> {
-          Optional<TopicInfo> topic = Optional.ofNullable(topics.get(target.topic()));
-          Recognition purpose =
-              purposes.getOrDefault(target.topic(), Recognition.ordinary(target.topic()));
-          for (List<RestoreTask.Source> chunk :
-              Chunks.of(sources, options.plain() ? 1 : sources.size())) {
-            tasks.add(new RestoreTask(target, topic, chunk, options, codec, purpose));
-          }
-        });
+    byTarget.forEach((target, sources) -> {
+      Optional<TopicInfo> topic = Optional.ofNullable(topics.get(target.topic()));
+      Recognition purpose =
+          purposes.getOrDefault(target.topic(), Recognition.ordinary(target.topic()));
+      for (List<RestoreTask.Source> chunk :
+          Chunks.of(sources, options.plain() ? 1 : sources.size())) {
+        tasks.add(new RestoreTask(target, topic, chunk, options, codec, purpose));
+      }
+    });
     return tasks;
   }
 
@@ -342,21 +340,20 @@ public record RestorePlanner(RecoveryContext context) {
   /** A disk's tail must not be appended before the segments that it continues. */
   private static void checkOrder(
       Map<TopicPartition, List<SavedRange>> ranges, IncidentHistory history) {
-    ranges.forEach(
-        (id, own) -> {
-          long from =
-              own.stream()
-                  .flatMap(saved -> saved.files().stream())
-                  .mapToLong(SavedRange.SavedFile::firstOffset)
-                  .min()
-                  .orElse(0);
-          Optional<Path> first = history.salvage().segmentsBefore(id, from);
-          if (first.isPresent()) {
-            throw new SalvageException(
-                "older records of %s, from remote segments, are in %s: restore that directory first, or they would come after these"
-                    .formatted(id, first.get()));
-          }
-        });
+    ranges.forEach((id, own) -> {
+      long from =
+          own.stream()
+              .flatMap(saved -> saved.files().stream())
+              .mapToLong(SavedRange.SavedFile::firstOffset)
+              .min()
+              .orElse(0);
+      Optional<Path> first = history.salvage().segmentsBefore(id, from);
+      if (first.isPresent()) {
+        throw new SalvageException(
+            "older records of %s, from remote segments, are in %s: restore that directory first, or they would come after these"
+                .formatted(id, first.get()));
+      }
+    });
   }
 
   private void checkCluster(SalvageContents salvage, Map<String, TopicInfo> topics) {

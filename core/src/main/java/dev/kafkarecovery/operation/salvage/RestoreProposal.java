@@ -105,18 +105,16 @@ public record RestoreProposal(
   /** The target partitions that cannot take all their records. */
   public Map<TopicPartition, RestoreBlocker> blockers() {
     Map<TopicPartition, RestoreBlocker> blockers = new TreeMap<>();
-    partitions.forEach(
-        partition ->
-            partition.blocker().ifPresent(why -> blockers.put(partition.task().target(), why)));
+    partitions.forEach(partition ->
+        partition.blocker().ifPresent(why -> blockers.put(partition.task().target(), why)));
     return blockers;
   }
 
   /** Whether new timestamps would remove a blocker. */
   public boolean needsNewTimestamps() {
     return blockers().values().stream()
-        .anyMatch(
-            blocker ->
-                blocker.cause() == Cause.TIMESTAMP_EXPIRED
-                    || blocker.cause() == Cause.TIMESTAMP_REJECTED);
+        .anyMatch(blocker ->
+            blocker.cause() == Cause.TIMESTAMP_EXPIRED
+                || blocker.cause() == Cause.TIMESTAMP_REJECTED);
   }
 }

@@ -51,19 +51,18 @@ final class RestoreRecorder implements PartitionRestorer.Listener {
       boolean running,
       Optional<RestoreBlocker> blocker) {
     return task.sources().stream()
-        .<IncidentEvent>map(
-            source ->
-                new IncidentEvent.Accounted(
-                    source.id(),
-                    task.target().topic(),
-                    source.directories().stream().map(Path::toString).toList(),
-                    statuses.getOrDefault(source.id(), List.of()),
-                    running,
-                    blocker.map(RestoreBlocker::detail),
-                    source.id().equals(task.target()) && !copies.isEmpty()
-                        ? Optional.of(copies)
-                        : Optional.empty(),
-                    Optional.of(source.salvage().ranges().get(0).range().topicId())))
+        .<IncidentEvent>map(source ->
+            new IncidentEvent.Accounted(
+                source.id(),
+                task.target().topic(),
+                source.directories().stream().map(Path::toString).toList(),
+                statuses.getOrDefault(source.id(), List.of()),
+                running,
+                blocker.map(RestoreBlocker::detail),
+                source.id().equals(task.target()) && !copies.isEmpty()
+                    ? Optional.of(copies)
+                    : Optional.empty(),
+                Optional.of(source.salvage().ranges().get(0).range().topicId())))
         .toList();
   }
 

@@ -135,19 +135,16 @@ public final class SaveOperation
       journal(
           proposal.removals().stream()
               .filter(removal -> !removal.partition().offline())
-              .flatMap(
-                  removal ->
-                      RemoteRange.lost(removal.partition(), removal.election().leader()).stream())
+              .flatMap(removal ->
+                  RemoteRange.lost(removal.partition(), removal.election().leader()).stream())
               .map(IncidentEvent.Remote::new)
               .toList());
       bytesSaved = salvager::bytesWritten;
-      salvager.reportTo(
-          content -> {
-            journal(
-                List.of(new IncidentEvent.Saved(content, directory.toAbsolutePath().toString())));
-            replicasSaved.incrementAndGet();
-            tell(progress);
-          });
+      salvager.reportTo(content -> {
+        journal(List.of(new IncidentEvent.Saved(content, directory.toAbsolutePath().toString())));
+        replicasSaved.incrementAndGet();
+        tell(progress);
+      });
       saved = salvager.save(proposal.removals(), stop);
     }
     if (stop.getAsBoolean() && !saved.failed().isEmpty()) {

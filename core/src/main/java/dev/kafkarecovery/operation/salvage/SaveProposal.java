@@ -160,10 +160,9 @@ public record SaveProposal(
 
   static boolean damaged(ClusterSnapshot seen, int broker) {
     return seen.gaps().stream()
-        .anyMatch(
-            gap ->
-                gap.kind() == MissingEvidence.Kind.LOG_DIRS
-                    && gap.subject().equals(String.valueOf(broker)));
+        .anyMatch(gap ->
+            gap.kind() == MissingEvidence.Kind.LOG_DIRS
+                && gap.subject().equals(String.valueOf(broker)));
   }
 
   /**
@@ -197,9 +196,8 @@ public record SaveProposal(
       PartitionState partition = removal.partition();
       Set<Integer> disks = wanted.getOrDefault(partition.id(), Set.of());
       List<Replica> replicas = new ArrayList<>(partition.replicas());
-      replicas.removeIf(
-          replica ->
-              !disks.contains(replica.broker()) && replica.broker() != removal.election().leader());
+      replicas.removeIf(replica ->
+          !disks.contains(replica.broker()) && replica.broker() != removal.election().leader());
       Map<Integer, Long> differences = new HashMap<>(removal.differences());
       differences.keySet().retainAll(disks);
       rest.add(new Removal(partition.withReplicas(replicas), removal.election(), differences));

@@ -171,9 +171,8 @@ public final class WholeLogs {
     }
 
     Map<TruncatedRange, String> unsaved = salvager.save(List.copyOf(ranges.keySet()), stop, gaps);
-    ranges.forEach(
-        (range, log) ->
-            Optional.ofNullable(unsaved.get(range)).ifPresent(why -> failed.put(log, why)));
+    ranges.forEach((range, log) ->
+        Optional.ofNullable(unsaved.get(range)).ifPresent(why -> failed.put(log, why)));
     return new Result(logs, failed, List.of(), gaps.stream().sorted().toList());
   }
 

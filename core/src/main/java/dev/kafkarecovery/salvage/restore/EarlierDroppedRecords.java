@@ -25,9 +25,8 @@ final class EarlierDroppedRecords {
       List<RangeOutline> ranges, RestoreTask.Source source, NavigableSet<Integer> leaderEpochs) {
     this.source = source;
     NavigableSet<Integer> outages = new TreeSet<>(source.outages());
-    ranges.forEach(
-        range ->
-            range.saved.election().ifPresent(election -> outages.add(election.offlineEpoch())));
+    ranges.forEach(range ->
+        range.saved.election().ifPresent(election -> outages.add(election.offlineEpoch())));
     for (RangeOutline range : ranges) {
       Integer outage = outages.ceiling(range.lastEpoch());
       RangeOutline newest =
@@ -38,17 +37,15 @@ final class EarlierDroppedRecords {
                   (outline, other) -> other.lastEpoch() > outline.lastEpoch() ? other : outline);
       Integer leader = outage == null ? null : leaderEpochs.floor(outage);
       boolean leaderIsNewest = leader != null && leader > newest.lastEpoch();
-      range.epochEnds.forEach(
-          (epoch, end) -> {
-            long shared =
-                newest.epochEnds.getOrDefault(
-                    epoch,
-                    epoch < newest.firstEpoch() ? newest.saved.files().get(0).firstOffset() : 0);
-            currentEnds.merge(
-                epoch,
-                leaderIsNewest ? 0 : Math.min(Math.min(end, shared), range.saved.abandonedFrom()),
-                Math::max);
-          });
+      range.epochEnds.forEach((epoch, end) -> {
+        long shared =
+            newest.epochEnds.getOrDefault(
+                epoch, epoch < newest.firstEpoch() ? newest.saved.files().get(0).firstOffset() : 0);
+        currentEnds.merge(
+            epoch,
+            leaderIsNewest ? 0 : Math.min(Math.min(end, shared), range.saved.abandonedFrom()),
+            Math::max);
+      });
     }
   }
 

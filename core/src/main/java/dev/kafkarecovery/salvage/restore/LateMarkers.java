@@ -110,13 +110,12 @@ final class LateMarkers {
 
   private void pass(RangeOutline range, int firstEpoch, int lastEpoch) {
     if (!open.isEmpty()) {
-      range.forEachBatch(
-          batch -> {
-            int epoch = batch.partitionLeaderEpoch();
-            if (firstEpoch <= epoch && epoch <= lastEpoch) {
-              follow(batch);
-            }
-          });
+      range.forEachBatch(batch -> {
+        int epoch = batch.partitionLeaderEpoch();
+        if (firstEpoch <= epoch && epoch <= lastEpoch) {
+          follow(batch);
+        }
+      });
     }
     continued.clear();
     // The transaction of a lagging replica may have ended in a log that was not saved.

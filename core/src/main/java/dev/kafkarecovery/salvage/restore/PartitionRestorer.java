@@ -200,15 +200,14 @@ public final class PartitionRestorer {
   private void restore(RestoreTask.Source source) {
     statuses = new StatusRanges();
     try (RecordClassifier judge = comparison.judge(source)) {
-      judge.forEachRecord(
-          record -> {
-            int more = BatchEncoder.weight(record);
-            if (weight + more > comparison.encoder.batchWeight()) {
-              flush(judge);
-            }
-            gathered.add(record);
-            weight += more;
-          });
+      judge.forEachRecord(record -> {
+        int more = BatchEncoder.weight(record);
+        if (weight + more > comparison.encoder.batchWeight()) {
+          flush(judge);
+        }
+        gathered.add(record);
+        weight += more;
+      });
       flush(judge);
       slot.await();
     }

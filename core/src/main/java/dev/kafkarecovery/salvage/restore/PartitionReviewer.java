@@ -111,16 +111,15 @@ public final class PartitionReviewer {
             source.salvage().ranges().stream().mapToLong(SavedRange::records).max().orElse(0),
             "records");
         long copies =
-            judge.forEachRecord(
-                record -> {
-                  client.checkStop();
-                  judging.advance(1);
-                  RecordDecision verdict = judge.judge(record);
-                  verdict.addTo(ranges, verdict.send() ? RecordStatus.PENDING : verdict.status());
-                  if (task.selects(record.broker())) {
-                    count(verdict);
-                  }
-                });
+            judge.forEachRecord(record -> {
+              client.checkStop();
+              judging.advance(1);
+              RecordDecision verdict = judge.judge(record);
+              verdict.addTo(ranges, verdict.send() ? RecordStatus.PENDING : verdict.status());
+              if (task.selects(record.broker())) {
+                count(verdict);
+              }
+            });
         if (copies > 0 && task.options().broker().isEmpty()) {
           skipped.merge(RecordStatus.DUPLICATE, copies, Long::sum);
         }

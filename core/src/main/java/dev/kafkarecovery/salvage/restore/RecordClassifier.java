@@ -57,12 +57,11 @@ final class RecordClassifier implements AutoCloseable {
   long forEachRecord(Consumer<SalvagedRecord> visitor) {
     if (severalEpochs && !log.restored.isEmpty()) {
       try (SalvagedRecords records = SalvagedRecords.ofVerified(source.salvage())) {
-        records.forEachRemaining(
-            record -> {
-              if (log.restored.contains(record.position())) {
-                take(record);
-              }
-            });
+        records.forEachRemaining(record -> {
+          if (log.restored.contains(record.position())) {
+            take(record);
+          }
+        });
       }
     }
     Deque<SplitTransactions> splits = new ArrayDeque<>(home ? log.splits : List.of());
@@ -95,17 +94,16 @@ final class RecordClassifier implements AutoCloseable {
   /** Leaves out those that were visited as part of another save. */
   private void visitHeads(
       SplitTransactions split, PositionSet visited, Consumer<SalvagedRecord> visitor) {
-    split.forEachFirstRecord(
-        record -> {
-          if (!visited.contains(record.position())) {
-            visited.add(record.position());
-            heads.add(record.position());
-            if (split.shares(record)) {
-              sharedHeads.add(record.position());
-            }
-            visitor.accept(record);
-          }
-        });
+    split.forEachFirstRecord(record -> {
+      if (!visited.contains(record.position())) {
+        visited.add(record.position());
+        heads.add(record.position());
+        if (split.shares(record)) {
+          sharedHeads.add(record.position());
+        }
+        visitor.accept(record);
+      }
+    });
   }
 
   RecordDecision judge(SalvagedRecord record) {
@@ -244,10 +242,8 @@ final class RecordClassifier implements AutoCloseable {
     String topicId = task.topic().orElseThrow().topicId();
     long parted =
         source.elections().stream()
-            .filter(
-                election ->
-                    election.topicId().equals(topicId)
-                        && election.epoch() >= position.leaderEpoch())
+            .filter(election ->
+                election.topicId().equals(topicId) && election.epoch() >= position.leaderEpoch())
             .mapToLong(Divergence::lowest)
             .min()
             .orElse(0);

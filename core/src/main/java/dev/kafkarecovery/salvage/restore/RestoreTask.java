@@ -96,9 +96,8 @@ public record RestoreTask(
 
   public RestoreTask {
     if (codec
-        .filter(
-            name ->
-                Arrays.stream(CompressionType.values()).noneMatch(type -> type.name.equals(name)))
+        .filter(name ->
+            Arrays.stream(CompressionType.values()).noneMatch(type -> type.name.equals(name)))
         .isPresent()) {
       throw new SalvageException(
           "compression.type in the client properties must be none, gzip, snappy, lz4 or zstd");
@@ -115,12 +114,11 @@ public record RestoreTask(
   /** The source whose history the target continues. */
   Optional<Source> home() {
     return sources.stream()
-        .filter(
-            source ->
-                source.id().equals(target)
-                    && source.salvage().ranges().stream()
-                        .allMatch(
-                            saved -> saved.range().topicId().equals(topic.orElseThrow().topicId())))
+        .filter(source ->
+            source.id().equals(target)
+                && source.salvage().ranges().stream()
+                    .allMatch(
+                        saved -> saved.range().topicId().equals(topic.orElseThrow().topicId())))
         .findFirst();
   }
 

@@ -73,9 +73,8 @@ public final class RestoreWorkers {
     Activity activity = Activity.current();
     CompletableFuture<Void> all =
         CompletableFuture.allOf(
-            Stream.generate(
-                    () ->
-                        CompletableFuture.runAsync(() -> activity.run(work), RestoreWorkers::start))
+            Stream.generate(() ->
+                    CompletableFuture.runAsync(() -> activity.run(work), RestoreWorkers::start))
                 .limit(Math.min(threads, items.size()))
                 .toArray(CompletableFuture<?>[]::new));
     try {

@@ -92,22 +92,20 @@ final class SplitTransactions {
             .filter(first -> first <= cut && anyCommitCut)
             .min();
 
-    forEachCopied(
-        batch -> {
-          end = Math.max(end, batch.nextOffset());
-          if (batch.baseOffset() < range.from()) {
-            copied.putIfAbsent(batch.producerId(), batch.baseOffset());
-          }
-        });
+    forEachCopied(batch -> {
+      end = Math.max(end, batch.nextOffset());
+      if (batch.baseOffset() < range.from()) {
+        copied.putIfAbsent(batch.producerId(), batch.baseOffset());
+      }
+    });
     // The cleaner removes an aborted transaction together with the note of it.
     Map<Long, Long> cleaned = new HashMap<>(copied);
     leaderBatches(copied)
-        .forEachRemaining(
-            batch -> {
-              if (belongs(batch, copied) && batch.iterator().hasNext()) {
-                cleaned.remove(batch.producerId());
-              }
-            });
+        .forEachRemaining(batch -> {
+          if (belongs(batch, copied) && batch.iterator().hasNext()) {
+            cleaned.remove(batch.producerId());
+          }
+        });
     cleaned.keySet().removeAll(endedBeforeCut);
     cleaned.forEach(hidden::putIfAbsent);
     firstMarkers.keySet().retainAll(hidden.keySet());
@@ -232,11 +230,10 @@ final class SplitTransactions {
                   .ifPresent(visit);
             }
           };
-      forEachCopied(
-          batch -> {
-            visitLeaderBefore.accept(batch.baseOffset());
-            visit.accept(batch);
-          });
+      forEachCopied(batch -> {
+        visitLeaderBefore.accept(batch.baseOffset());
+        visit.accept(batch);
+      });
       visitLeaderBefore.accept(range.from());
     }
   }

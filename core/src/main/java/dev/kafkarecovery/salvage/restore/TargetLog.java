@@ -124,11 +124,10 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
     elected =
         home.stream()
             .map(range -> range.saved)
-            .mapToLong(
-                saved ->
-                    saved.election().isPresent()
-                        ? saved.range().leaderEnd().orElse(divergence)
-                        : divergence)
+            .mapToLong(saved ->
+                saved.election().isPresent()
+                    ? saved.range().leaderEnd().orElse(divergence)
+                    : divergence)
             .min()
             .orElse(0);
     lastOldEpoch = lastOldEpoch(task, home);
@@ -155,10 +154,8 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
       }
     }
     return newest.values().stream()
-        .map(
-            range ->
-                new SplitTransactions(
-                    client, task.home().orElseThrow().salvage().directory(), range))
+        .map(range ->
+            new SplitTransactions(client, task.home().orElseThrow().salvage().directory(), range))
         .toList();
   }
 

@@ -58,19 +58,16 @@ final class PartitionV1 {
             old.leaderHidden(),
             old.leaderEpoch(),
             old.replicas().stream()
-                .map(
-                    one ->
-                        new Replica(one.broker(), one.state(), log(one, old))
-                            .withStorage(storage(one)))
+                .map(one ->
+                    new Replica(one.broker(), one.state(), log(one, old)).withStorage(storage(one)))
                 .toList(),
             old.isr(),
             observed(old.elr()).map(PartitionV1::brokers),
             observed(old.lastKnownElr()).map(PartitionV1::brokers).asOptional().orElse(List.of()),
             observed(old.reassignment())
-                .map(
-                    node ->
-                        new Reassignment(
-                            brokers(node.path("adding")), brokers(node.path("removing")))));
+                .map(node ->
+                    new Reassignment(
+                        brokers(node.path("adding")), brokers(node.path("removing")))));
     irregular =
         old.replicas().stream()
             .map(one -> readings(state.id(), one))
@@ -115,10 +112,9 @@ final class PartitionV1 {
 
   private static Optional<Replica.Storage> storage(StoredReplica replica) {
     return observed(replica.logDir())
-        .flatMap(
-            dir ->
-                number(replica.sizeBytes())
-                    .map(size -> new Replica.Storage(dir.asText().intern(), size)))
+        .flatMap(dir ->
+            number(replica.sizeBytes())
+                .map(size -> new Replica.Storage(dir.asText().intern(), size)))
         .asOptional();
   }
 
@@ -152,26 +148,24 @@ final class PartitionV1 {
             .mapToLong(Long::longValue)
             .filter(ms -> ms >= 0)
             .findFirst();
-    return lastEpoch.map(
-        epoch ->
-            new ReplicaLog(
-                start,
-                end,
-                epoch < 0 ? List.of() : List.of(new EpochEnd(epoch, end)),
-                committed,
-                time));
+    return lastEpoch.map(epoch ->
+        new ReplicaLog(
+            start,
+            end,
+            epoch < 0 ? List.of() : List.of(new EpochEnd(epoch, end)),
+            committed,
+            time));
   }
 
   static Observed<Boolean> flag(JsonNode node) {
     return observed(node)
-        .map(
-            value -> {
-              if (!value.isBoolean()) {
-                throw new IllegalArgumentException(
-                    "has %.40s where true or false belongs".formatted(value));
-              }
-              return value.asBoolean();
-            });
+        .map(value -> {
+          if (!value.isBoolean()) {
+            throw new IllegalArgumentException(
+                "has %.40s where true or false belongs".formatted(value));
+          }
+          return value.asBoolean();
+        });
   }
 
   static Observed<Long> number(JsonNode node) {

@@ -37,19 +37,18 @@ public record PlanV1(List<Entry> partitions) {
 
     /** What the choice rests on; empty in a hand-written plan. */
     public Optional<Basis> basis() {
-      return evidence.map(
-          logs -> {
-            Optional<Evidence> own =
-                logs.stream().filter(log -> log.broker() == designatedLeader).findFirst();
-            // Without evidence of the leader's log, no log is too short.
-            return new Basis(
-                topicId.orElseThrow(),
-                leaderEpoch.orElseThrow(),
-                replicas.orElseThrow(),
-                own.map(Evidence::lastWrittenLeaderEpoch).orElse(ReplicaLog.NO_EPOCH),
-                own.map(Evidence::logEndOffset).orElse(0L),
-                acceptedLoss(logs));
-          });
+      return evidence.map(logs -> {
+        Optional<Evidence> own =
+            logs.stream().filter(log -> log.broker() == designatedLeader).findFirst();
+        // Without evidence of the leader's log, no log is too short.
+        return new Basis(
+            topicId.orElseThrow(),
+            leaderEpoch.orElseThrow(),
+            replicas.orElseThrow(),
+            own.map(Evidence::lastWrittenLeaderEpoch).orElse(ReplicaLog.NO_EPOCH),
+            own.map(Evidence::logEndOffset).orElse(0L),
+            acceptedLoss(logs));
+      });
     }
 
     private DataLoss acceptedLoss(List<Evidence> logs) {
@@ -60,10 +59,8 @@ public record PlanV1(List<Entry> partitions) {
           loss.filter(Loss::exact).isPresent()
               ? List.of()
               : replicas.orElseThrow().stream()
-                  .filter(
-                      id ->
-                          id != designatedLeader
-                              && logs.stream().noneMatch(log -> log.broker() == id))
+                  .filter(id ->
+                      id != designatedLeader && logs.stream().noneMatch(log -> log.broker() == id))
                   .sorted()
                   .toList();
       return new DataLoss(

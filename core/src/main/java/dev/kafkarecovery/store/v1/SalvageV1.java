@@ -58,13 +58,12 @@ public final class SalvageV1 {
   public static Optional<String> position(Function<String, Optional<String>> header) {
     return header
         .apply("salvage.topic")
-        .map(
-            topic ->
-                "%s-%s@%s:%s"
-                    .formatted(
-                        topic,
-                        header.apply("salvage.partition").orElse(""),
-                        header.apply("salvage.epoch").orElse(""),
-                        header.apply("salvage.offset").orElse("")));
+        .map(topic ->
+            "%s-%s@%s:%s"
+                .formatted(
+                    topic,
+                    header.apply("salvage.partition").orElse(""),
+                    header.apply("salvage.epoch").orElse(""),
+                    header.apply("salvage.offset").orElse("")));
   }
 }

@@ -86,13 +86,12 @@ public record SnapshotV1(
               broker,
               from,
               PartitionV1.observed(content)
-                  .map(
-                      read ->
-                          new SnapshotExtras.Content(
-                              PartitionV1.number(read.path("firstTimestampMs")),
-                              PartitionV1.number(read.path("records")),
-                              PartitionV1.number(read.path("bytes")),
-                              read.path("transactional").asBoolean()))));
+                  .map(read ->
+                      new SnapshotExtras.Content(
+                          PartitionV1.number(read.path("firstTimestampMs")),
+                          PartitionV1.number(read.path("records")),
+                          PartitionV1.number(read.path("bytes")),
+                          read.path("transactional").asBoolean()))));
     }
   }
 
@@ -100,9 +99,8 @@ public record SnapshotV1(
     boolean describes(PartitionState partition) {
       return partition
           .log(broker)
-          .filter(
-              log ->
-                  !log.epochs().isEmpty() && log.endOffset() == end && log.lastEpoch() == lastEpoch)
+          .filter(log ->
+              !log.epochs().isEmpty() && log.endOffset() == end && log.lastEpoch() == lastEpoch)
           .isPresent();
     }
   }
@@ -132,9 +130,8 @@ public record SnapshotV1(
         totalPartitions,
         partitions.stream()
             .map(PartitionV1::state)
-            .map(
-                state ->
-                    withCuts(state, byPartition.getOrDefault(state.id().toString(), List.of())))
+            .map(state ->
+                withCuts(state, byPartition.getOrDefault(state.id().toString(), List.of())))
             .toList(),
         problems.stream().map(Problem::convert).toList(),
         Optional.empty(),
@@ -173,10 +170,8 @@ public record SnapshotV1(
             .toList();
     return state.withReplicas(
         state.replicas().stream()
-            .map(
-                replica ->
-                    replica.withLog(
-                        replica.log().map(log -> withCuts(log, replica.broker(), usable))))
+            .map(replica ->
+                replica.withLog(replica.log().map(log -> withCuts(log, replica.broker(), usable))))
             .toList());
   }
 

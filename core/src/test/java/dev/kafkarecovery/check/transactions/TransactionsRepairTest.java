@@ -116,9 +116,8 @@ final class TransactionsRepairTest {
   @Test
   void a_stuck_id_blocks_until_it_is_abandoned() throws InterruptedException {
     rig.kafka.transaction("t", ORDERS, "PrepareAbort");
-    rig.kafka.open.replaceAll(
-        one ->
-            one.with(Observed.known(one.coordinated().map(OpenTransaction.Coordinated::asStuck))));
+    rig.kafka.open.replaceAll(one ->
+        one.with(Observed.known(one.coordinated().map(OpenTransaction.Coordinated::asStuck))));
     assertThat(rig.kinds()).containsExactly(TransactionCheck.HANGING, TransactionCheck.STUCK_IDS);
     apply(new AbandonedIdsRepair(rig.context(), rig.check().subjects(TransactionCheck.STUCK_IDS)));
     assertThat(rig.kinds()).containsExactly(TransactionCheck.HANGING);

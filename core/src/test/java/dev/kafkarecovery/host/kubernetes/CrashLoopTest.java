@@ -37,7 +37,8 @@ final class CrashLoopTest {
       """
       {'items':[{'metadata':{'name':'k-3'},'spec':{'nodeName':'n','containers':[{'name':'kafka','image':'i:1'}]},
        'status':{'containerStatuses':[{'name':'kafka','ready':true,'restartCount':%d,'state':{'%s':{'startedAt':'%s'}},
-        'lastState':{'terminated':{'exitCode':%d,'startedAt':'2026-03-02T04:11:00Z','finishedAt':'2026-03-02T04:11:20Z'}}}]}}]}""";
+        'lastState':{'terminated':{'exitCode':%d,'startedAt':'2026-03-02T04:11:00Z','finishedAt':'2026-03-02T04:11:20Z'}}}]}}]}\
+      """;
   private static final String KUBECTL =
       "case \"$*\" in get*pods*) cat \"$0/pods\";; *--previous) cat \"$0/previous\";; logs*) cat \"$0/current\";; *) exit 1;; esac";
   private static final String LOADING =

@@ -53,10 +53,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class HoldsTest {
   private static final String POD =
       """
-    {'metadata':{'name':'c-all-%d','labels':{'strimzi.io/kind':'Kafka','strimzi.io/cluster':'c','strimzi.io/name':'c-kafka',
-       'strimzi.io/controller-role':'true','controller-revision-hash':'old'}},
-     'spec':{'nodeName':'n','containers':[{'name':'kafka','image':'%s'}]},
-     'status':{'containerStatuses':[{'name':'kafka','ready':true,'state':{'%s':{}}}]}}""";
+      {'metadata':{'name':'c-all-%d','labels':{'strimzi.io/kind':'Kafka','strimzi.io/cluster':'c','strimzi.io/name':'c-kafka',
+         'strimzi.io/controller-role':'true','controller-revision-hash':'old'}},
+       'spec':{'nodeName':'n','containers':[{'name':'kafka','image':'%s'}]},
+       'status':{'containerStatuses':[{'name':'kafka','ready':true,'state':{'%s':{}}}]}}\
+      """;
   private static final String KAFKA =
       "{'metadata':{'annotations':{'strimzi.io/pause-reconciliation':'%s'}},'status':{'conditions':[{'type':'%s','status':'True'}]}}";
   private static final String SET =

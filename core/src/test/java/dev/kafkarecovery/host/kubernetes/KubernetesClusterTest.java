@@ -37,10 +37,11 @@ final class KubernetesClusterTest {
     return new PodSpec(
         json(
             """
-        {'metadata':{'name':'%s','namespace':'ns','labels':{%s}},
-         'spec':{'nodeName':'n','subdomain':'all','containers':[{'name':'proxy'},{'name':'kafka','image':'i:1'%s}],
-           'volumes':[{'name':'data','persistentVolumeClaim':{'claimName':'c'}},{'name':'keys','secret':{}},{'name':'config','emptyDir':{}}]},
-         'status':{%s}}"""
+            {'metadata':{'name':'%s','namespace':'ns','labels':{%s}},
+             'spec':{'nodeName':'n','subdomain':'all','containers':[{'name':'proxy'},{'name':'kafka','image':'i:1'%s}],
+               'volumes':[{'name':'data','persistentVolumeClaim':{'claimName':'c'}},{'name':'keys','secret':{}},{'name':'config','emptyDir':{}}]},
+             'status':{%s}}\
+            """
                 .formatted(name, labels, container, status)));
   }
 
@@ -89,10 +90,8 @@ final class KubernetesClusterTest {
   @Test
   void two_pods_with_one_id_are_refused() {
     List<PodSpec> pods = List.of(pod("broker-0", "", "", ""), pod("controller-0", "", "", ""));
-    assertThatThrownBy(
-            () ->
-                new KubernetesCluster(
-                    NONE, "ns", new Distribution.Selected("", "a=b", Map.of()), pods))
+    assertThatThrownBy(() ->
+            new KubernetesCluster(NONE, "ns", new Distribution.Selected("", "a=b", Map.of()), pods))
         .isInstanceOf(IllegalArgumentException.class);
   }
 

@@ -67,10 +67,8 @@ final class BrokerDisksTest {
         /* leaderHidden= */ false,
         3,
         java.util.Arrays.stream(replicas)
-            .mapToObj(
-                broker ->
-                    new Replica(
-                        broker, Replica.State.FENCED, Observed.unknown(Reason.NOT_LIVE, "")))
+            .mapToObj(broker ->
+                new Replica(broker, Replica.State.FENCED, Observed.unknown(Reason.NOT_LIVE, "")))
             .toList(),
         List.of(3),
         Observed.known(List.of()),

@@ -63,12 +63,11 @@ final class MetadataElectionsTest {
 
   private List<String> elections() {
     return read("orders").elections().stream()
-        .map(
-            one ->
-                one.returned()
-                    ? "%d>%d returns".formatted(one.epoch(), one.leader())
-                    : "%d>%d of %s back %s"
-                        .formatted(one.epoch(), one.leader(), one.lastInSync(), one.rejoined()))
+        .map(one ->
+            one.returned()
+                ? "%d>%d returns".formatted(one.epoch(), one.leader())
+                : "%d>%d of %s back %s"
+                    .formatted(one.epoch(), one.leader(), one.lastInSync(), one.rejoined()))
         .toList();
   }
 
@@ -77,18 +76,18 @@ final class MetadataElectionsTest {
       delimiter = '|',
       textBlock =
           """
-      isr=3; leader=-1; isr=2 leader=2 recovering=1                                    | 1>2 of [3] back []
-      isr=3; isr=2 leader=2 recovering=1; recovering=0; isr=2,3                        | 0>2 of [3] back [3]
-      isr=3; isr=2 leader=2 recovering=1; leader=-1; isr=1 leader=1                    | 0>2 of [3] back [], 2>1 of [2] back []
-      isr=3 elr=1; isr= elr=1,3 leader=-1 last=3; isr=2 leader=2 recovering=1 elr= last= | 1>2 of [1, 3] back []
-      isr=3; isr=2 leader=2 recovering=1; recovering=0; isr=3 leader=3 recovering=1    | 0>2 of [3] back [], 1>3 of [2] back []
-      isr=1,2 leader=2                                                                 |
-      isr=3; leader=-1; leader=3                                                       |
-      isr=3 elr=2; isr= elr=2,3 leader=-1; isr=2 elr=3 leader=2                        |
-      isr= elr=3 leader=-1 last=3; elr=; isr=3 leader=3 recovering=1 last=             | 1>3 returns
-      isr=3; isr=4 leader=4                                                            |
-      isr=3; isr=2 leader=2 recovering=1; leader=-1; leader=2                          | 0>2 of [3] back []
-      """)
+          isr=3; leader=-1; isr=2 leader=2 recovering=1                                    | 1>2 of [3] back []
+          isr=3; isr=2 leader=2 recovering=1; recovering=0; isr=2,3                        | 0>2 of [3] back [3]
+          isr=3; isr=2 leader=2 recovering=1; leader=-1; isr=1 leader=1                    | 0>2 of [3] back [], 2>1 of [2] back []
+          isr=3 elr=1; isr= elr=1,3 leader=-1 last=3; isr=2 leader=2 recovering=1 elr= last= | 1>2 of [1, 3] back []
+          isr=3; isr=2 leader=2 recovering=1; recovering=0; isr=3 leader=3 recovering=1    | 0>2 of [3] back [], 1>3 of [2] back []
+          isr=1,2 leader=2                                                                 |
+          isr=3; leader=-1; leader=3                                                       |
+          isr=3 elr=2; isr= elr=2,3 leader=-1; isr=2 elr=3 leader=2                        |
+          isr= elr=3 leader=-1 last=3; elr=; isr=3 leader=3 recovering=1 last=             | 1>3 returns
+          isr=3; isr=4 leader=4                                                            |
+          isr=3; isr=2 leader=2 recovering=1; leader=-1; leader=2                          | 0>2 of [3] back []
+          """)
   void only_a_replica_that_was_not_in_sync_is_elected_uncleanly(
       String changes, @Nullable String expected) throws IOException {
     try (MetadataLogWriter log = new MetadataLogWriter(directory)) {

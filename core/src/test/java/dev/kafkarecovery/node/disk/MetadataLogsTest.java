@@ -34,14 +34,13 @@ final class MetadataLogsTest {
 
   private static List<String> rank(BrokerDisks disks) throws InterruptedException {
     return disks.metadataLogs(LIMIT).stream()
-        .map(
-            log ->
-                log.node()
-                    + " "
-                    + log.content()
-                        .asOptional()
-                        .map(one -> one.epoch() + "/" + one.endOffset() + "/" + one.topics())
-                        .orElseGet(() -> log.content().why().orElseThrow().detail()))
+        .map(log ->
+            log.node()
+                + " "
+                + log.content()
+                    .asOptional()
+                    .map(one -> one.epoch() + "/" + one.endOffset() + "/" + one.topics())
+                    .orElseGet(() -> log.content().why().orElseThrow().detail()))
         .toList();
   }
 

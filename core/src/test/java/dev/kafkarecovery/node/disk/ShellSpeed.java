@@ -162,14 +162,12 @@ final class ShellSpeed {
               any -> Optional.empty(),
               partition -> partition);
       advising[round] =
-          seconds(
-              () -> {
-                ProbeInput evidence =
-                    new ProbeInput(
-                        node, Optional.of(cluster), Set.of(), OptionalLong.empty(), "aside");
-                Remedy remedy = Diagnosis.of(evidence, List.of()).remedy().orElseThrow();
-                require(remedy.operations().size() == 2 && remedy.after().startable());
-              });
+          seconds(() -> {
+            ProbeInput evidence =
+                new ProbeInput(node, Optional.of(cluster), Set.of(), OptionalLong.empty(), "aside");
+            Remedy remedy = Diagnosis.of(evidence, List.of()).remedy().orElseThrow();
+            require(remedy.operations().size() == 2 && remedy.after().startable());
+          });
     }
     print("3000 logs, verdict and rehearsal against reading", advising, reading);
   }
@@ -254,12 +252,11 @@ final class ShellSpeed {
         new ServerLogSources(PerBroker.parse(List.of("3=" + file)), PerBroker.NONE);
     System.out.printf(
         "1 GiB of broker log: opened in %.2f s%n",
-        seconds(
-            () ->
-                SourceTrial.inspect(
-                    new SourceAddresses(SourceAddresses.Kind.LOG, ""),
-                    new StartInspector(logs, BrokerDisks.none(), StartInspector.Clusters.NONE),
-                    List.of(BROKER))));
+        seconds(() ->
+            SourceTrial.inspect(
+                new SourceAddresses(SourceAddresses.Kind.LOG, ""),
+                new StartInspector(logs, BrokerDisks.none(), StartInspector.Clusters.NONE),
+                List.of(BROKER))));
     Files.delete(file);
   }
 

@@ -113,11 +113,9 @@ final class LogFormsTest {
     }
     AtomicInteger chunks = new AtomicInteger();
 
-    assertThatThrownBy(
-            () ->
-                LogStream.copy(
-                    new ByteArrayInputStream(packed.toByteArray()),
-                    any -> chunks.incrementAndGet()))
+    assertThatThrownBy(() ->
+            LogStream.copy(
+                new ByteArrayInputStream(packed.toByteArray()), any -> chunks.incrementAndGet()))
         .isInstanceOf(IOException.class);
     assertThat(chunks).hasValue(0);
   }
@@ -334,13 +332,13 @@ final class LogFormsTest {
             Logs.read(
                 START
                     + """
-        ERROR Exiting Kafka due to fatal exception
-        java.util.concurrent.ExecutionException: outer
-        \tat a.B.c(B.java:1)
-        Caused by: java.lang.ArithmeticException: inner
-        ERROR Error while closing
-        java.lang.IllegalStateException: afterwards
-        """));
+                    ERROR Exiting Kafka due to fatal exception
+                    java.util.concurrent.ExecutionException: outer
+                    \tat a.B.c(B.java:1)
+                    Caused by: java.lang.ArithmeticException: inner
+                    ERROR Error while closing
+                    java.lang.IllegalStateException: afterwards
+                    """));
     assertThat(found.start().faults().get(0).logLine())
         .startsWith("java.lang.ArithmeticException: inner")
         .doesNotContain("afterwards");

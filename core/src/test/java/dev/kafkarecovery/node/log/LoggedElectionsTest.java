@@ -32,10 +32,9 @@ final class LoggedElectionsTest {
 
   private static List<String> truncations(String... lines) {
     return read(lines).truncations().stream()
-        .map(
-            one ->
-                "epoch %d: %d-%d, committed %d"
-                    .formatted(one.epoch(), one.from(), one.to(), one.committed()))
+        .map(one ->
+            "epoch %d: %d-%d, committed %d"
+                .formatted(one.epoch(), one.from(), one.to(), one.committed()))
         .toList();
   }
 
@@ -44,20 +43,19 @@ final class LoggedElectionsTest {
       delimiter = '|',
       textBlock =
           """
-      isr: [3] -> [2], leader: -1 -> 2, leaderRecoveryState: RECOVERED -> RECOVERING, leaderEpoch: 4 -> 5                        | 4>2 of [3]
-      isr: [] -> [2], leader: -1 -> 2, leaderRecoveryState: RECOVERED -> RECOVERING, leaderEpoch: 4 -> 5, elr: [3, 4] -> []      | 4>2 of [3, 4]
-      isr: [] -> [3], leader: -1 -> 3, leaderRecoveryState: RECOVERED -> RECOVERING, leaderEpoch: 4 -> 5, lastKnownElr: [3] -> [] |
-      replicas: [4, 3] -> [4], isr: [3] -> [4], leader: 3 -> 4, leaderEpoch: 4 -> 5                                              |
-      isr: [2] -> [1], leader: 2 -> 1, leaderEpoch: 4 -> 5                                                                       | 4>1 of [2]
-      leader: -1 -> 2, leaderEpoch: 6 -> 7                                                                                       |
-      leader: 2 -> -1, leaderEpoch: 5 -> 6                                                                                       |
-      """)
+          isr: [3] -> [2], leader: -1 -> 2, leaderRecoveryState: RECOVERED -> RECOVERING, leaderEpoch: 4 -> 5                        | 4>2 of [3]
+          isr: [] -> [2], leader: -1 -> 2, leaderRecoveryState: RECOVERED -> RECOVERING, leaderEpoch: 4 -> 5, elr: [3, 4] -> []      | 4>2 of [3, 4]
+          isr: [] -> [3], leader: -1 -> 3, leaderRecoveryState: RECOVERED -> RECOVERING, leaderEpoch: 4 -> 5, lastKnownElr: [3] -> [] |
+          replicas: [4, 3] -> [4], isr: [3] -> [4], leader: 3 -> 4, leaderEpoch: 4 -> 5                                              |
+          isr: [2] -> [1], leader: 2 -> 1, leaderEpoch: 4 -> 5                                                                       | 4>1 of [2]
+          leader: -1 -> 2, leaderEpoch: 6 -> 7                                                                                       |
+          leader: 2 -> -1, leaderEpoch: 5 -> 6                                                                                       |
+          """)
   void a_change_that_kafka_calls_unclean_is_judged_by_its_differences(
       String changes, @Nullable String expected) {
     assertThat(read(CHANGE + changes).elections())
-        .map(
-            one ->
-                "%s %d>%d of %s".formatted(one.id(), one.epoch(), one.leader(), one.lastInSync()))
+        .map(one ->
+            "%s %d>%d of %s".formatted(one.id(), one.epoch(), one.leader(), one.lastInSync()))
         .isEqualTo(expected == null ? List.of() : List.of("a.b-c-0 " + expected));
   }
 

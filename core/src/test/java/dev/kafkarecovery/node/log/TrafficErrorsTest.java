@@ -23,19 +23,19 @@ final class TrafficErrorsTest {
       quoteCharacter = '`',
       textBlock =
           """
-      WARN Error in response for fetch request | java.io.IOException: Connection to 2 was disconnected before the response was read | about a lost connection
-      INFO Error sending fetch request to node 2: | java.io.IOException: Connection to b2:9092 (id: 2 rack: null) failed. | about a lost connection
-      WARN Error when sending leader epoch request | java.net.SocketTimeoutException: Failed to connect within 30000 ms | about a lost connection
-      ERROR Closing socket for 1-2-3 because of error | java.io.IOException: Broken pipe | about a lost connection
-      ERROR Error for partition a-0 at offset 7 | org.apache.kafka.common.errors.UnknownTopicOrPartitionException | about a change of leader
-      ERROR Error processing append operation | org.apache.kafka.common.errors.OutOfOrderSequenceException: Out of order | about a producer's refused write
-      ERROR Error processing append operation | org.apache.kafka.common.errors.InvalidProducerEpochException: Epoch | about a producer's refused write
-      ERROR Error processing append operation | org.apache.kafka.common.errors.NotEnoughReplicasException | about too few replicas in sync
-      ERROR Error processing append operation | java.lang.IllegalStateException: odd | that were not understood
-      WARN Error in response for fetch request | java.lang.IllegalStateException: odd | that were not understood
-      ERROR Unexpected error occurred while processing data for partition a-0 | org.apache.kafka.common.errors.InvalidProducerEpochException | that were not understood
-      ERROR Error while flushing log for a-0 | java.io.IOException: Connection reset by peer | that were not understood
-      """)
+          WARN Error in response for fetch request | java.io.IOException: Connection to 2 was disconnected before the response was read | about a lost connection
+          INFO Error sending fetch request to node 2: | java.io.IOException: Connection to b2:9092 (id: 2 rack: null) failed. | about a lost connection
+          WARN Error when sending leader epoch request | java.net.SocketTimeoutException: Failed to connect within 30000 ms | about a lost connection
+          ERROR Closing socket for 1-2-3 because of error | java.io.IOException: Broken pipe | about a lost connection
+          ERROR Error for partition a-0 at offset 7 | org.apache.kafka.common.errors.UnknownTopicOrPartitionException | about a change of leader
+          ERROR Error processing append operation | org.apache.kafka.common.errors.OutOfOrderSequenceException: Out of order | about a producer's refused write
+          ERROR Error processing append operation | org.apache.kafka.common.errors.InvalidProducerEpochException: Epoch | about a producer's refused write
+          ERROR Error processing append operation | org.apache.kafka.common.errors.NotEnoughReplicasException | about too few replicas in sync
+          ERROR Error processing append operation | java.lang.IllegalStateException: odd | that were not understood
+          WARN Error in response for fetch request | java.lang.IllegalStateException: odd | that were not understood
+          ERROR Unexpected error occurred while processing data for partition a-0 | org.apache.kafka.common.errors.InvalidProducerEpochException | that were not understood
+          ERROR Error while flushing log for a-0 | java.io.IOException: Connection reset by peer | that were not understood
+          """)
   void an_exception_is_ordinary_only_under_its_usual_message(
       String message, String exception, String errors) {
     assertThat(afterStart(message, exception).detail()).isEqualTo("its log shows errors " + errors);

@@ -31,22 +31,21 @@ final class Ports implements Closeable {
   int answering(String words, int times) throws IOException {
     ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     open.add(server);
-    threads.execute(
-        () -> {
-          while (!server.isClosed()) {
-            try (Socket socket = server.accept()) {
-              byte[] request = new byte[8192];
-              int length = socket.getInputStream().read(request);
-              requests.add(new String(request, 0, Math.max(0, length), StandardCharsets.UTF_8));
-              for (int i = 0; i < times; i++) {
-                socket.getOutputStream().write(words.getBytes(StandardCharsets.UTF_8));
-              }
-              while (times == 0 && socket.getInputStream().read() >= 0) {}
-            } catch (IOException e) {
-              // The client has gone, or this is closed.
-            }
+    threads.execute(() -> {
+      while (!server.isClosed()) {
+        try (Socket socket = server.accept()) {
+          byte[] request = new byte[8192];
+          int length = socket.getInputStream().read(request);
+          requests.add(new String(request, 0, Math.max(0, length), StandardCharsets.UTF_8));
+          for (int i = 0; i < times; i++) {
+            socket.getOutputStream().write(words.getBytes(StandardCharsets.UTF_8));
           }
-        });
+          while (times == 0 && socket.getInputStream().read() >= 0) {}
+        } catch (IOException e) {
+          // The client has gone, or this is closed.
+        }
+      }
+    });
     return server.getLocalPort();
   }
 

@@ -544,10 +544,9 @@ final class PlanExecutorTest {
     assertThat(report.count(Outcome.NOT_STARTED)).isEqualTo(10);
     report
         .results()
-        .forEach(
-            result ->
-                assertThat(cluster.state(result.id()).leader().isPresent())
-                    .isEqualTo(result.code() == ResultCode.ELECTED));
+        .forEach(result ->
+            assertThat(cluster.state(result.id()).leader().isPresent())
+                .isEqualTo(result.code() == ResultCode.ELECTED));
   }
 
   @Test
@@ -638,10 +637,8 @@ final class PlanExecutorTest {
   void partition_whose_records_cannot_be_saved_is_not_elected() {
     cluster.put(foo());
     saver =
-        Optional.of(
-            (removals, stopped) ->
-                new RecordSaver.Saved(
-                    Map.of(FOO, "disk full"), List.of("broker 1 is down"), false));
+        Optional.of((removals, stopped) ->
+            new RecordSaver.Saved(Map.of(FOO, "disk full"), List.of("broker 1 is down"), false));
     RecoveryReport report = run(plan(3));
     assertThat(only(report).code()).isEqualTo(ResultCode.SALVAGE_FAILED);
     assertThat(only(report).detail()).isEqualTo("disk full");
@@ -654,14 +651,13 @@ final class PlanExecutorTest {
     cluster.put(foo());
     AtomicInteger rounds = new AtomicInteger();
     saver =
-        Optional.of(
-            (removals, stopped) -> {
-              boolean first = rounds.incrementAndGet() == 1;
-              if (first) {
-                cluster.lead(FOO, OptionalInt.of(1));
-              }
-              return new RecordSaver.Saved(Map.of(), List.of(), first);
-            });
+        Optional.of((removals, stopped) -> {
+          boolean first = rounds.incrementAndGet() == 1;
+          if (first) {
+            cluster.lead(FOO, OptionalInt.of(1));
+          }
+          return new RecordSaver.Saved(Map.of(), List.of(), first);
+        });
     assertThat(elect(3)).isEqualTo(ResultCode.CAME_BACK);
     assertThat(cluster.elections()).isEmpty();
   }

@@ -28,29 +28,29 @@ final class TopicSignsTest {
       quoteCharacter = '`',
       textBlock =
           """
-      my-cluster-configs     | true  | connector-pg | {'properties':{'connector.class':'X'}} | CONNECT_CONFIGS
-      jobs                   | true  | task-17 | {'properties':{'owner':'ann'}} | ORDINARY
-      jobs                   | true  | task-17 | {'state':'STARTED'} | ORDINARY
-      connect-configs        | true  | order-1 | {} | ORDINARY
-      docker-connect-offsets | true  | | | CONNECT_OFFSETS
-      positions              | true  | ['pg',{'server':'a'}] | {'lsn':7} | CONNECT_OFFSETS
-      positions              | false | ['pg',{'server':'a'}] | {'lsn':7} | ORDINARY
-      x                      | true  | status-task-pg-0 | {'state':'RUNNING','worker_id':'a'} | CONNECT_STATUS
-      order-status           | true  | status-task-1 | {'state':'RUNNING'} | ORDINARY
-      order-status           | true  | | | ORDINARY
-      audit-changelog        | true  | a | b | ORDINARY
-      shop-audit-changelog   | true  | a | b | ORDINARY
-      audit-counts-changelog | true  | a | b | STREAMS_CHANGELOG
-      audit-counts-changelog | false | a | b | ORDINARY
-      audit-KSTREAM-JOINTHIS-04-store-changelog | false | a | b | STREAMS_CHANGELOG
-      audit-users-changelog  | true  | a | b | ORDINARY
-      heartbeats             | true  | device-1 | alive | ORDINARY
-      heartbeats             | true  | | | ORDINARY
-      a.checkpoints.internal | true  | | | MIRROR_CHECKPOINTS
-      registry               | true  | {'subject':'a','magic':1,'keytype':'SCHEMA'} | {} | SCHEMA_REGISTRY
-      history                | false | | {'source' : {},'position' : {},'ddl' : 'x'} | SCHEMA_HISTORY
-      schema-history         | false | | {'table':'t'} | ORDINARY
-      """)
+          my-cluster-configs     | true  | connector-pg | {'properties':{'connector.class':'X'}} | CONNECT_CONFIGS
+          jobs                   | true  | task-17 | {'properties':{'owner':'ann'}} | ORDINARY
+          jobs                   | true  | task-17 | {'state':'STARTED'} | ORDINARY
+          connect-configs        | true  | order-1 | {} | ORDINARY
+          docker-connect-offsets | true  | | | CONNECT_OFFSETS
+          positions              | true  | ['pg',{'server':'a'}] | {'lsn':7} | CONNECT_OFFSETS
+          positions              | false | ['pg',{'server':'a'}] | {'lsn':7} | ORDINARY
+          x                      | true  | status-task-pg-0 | {'state':'RUNNING','worker_id':'a'} | CONNECT_STATUS
+          order-status           | true  | status-task-1 | {'state':'RUNNING'} | ORDINARY
+          order-status           | true  | | | ORDINARY
+          audit-changelog        | true  | a | b | ORDINARY
+          shop-audit-changelog   | true  | a | b | ORDINARY
+          audit-counts-changelog | true  | a | b | STREAMS_CHANGELOG
+          audit-counts-changelog | false | a | b | ORDINARY
+          audit-KSTREAM-JOINTHIS-04-store-changelog | false | a | b | STREAMS_CHANGELOG
+          audit-users-changelog  | true  | a | b | ORDINARY
+          heartbeats             | true  | device-1 | alive | ORDINARY
+          heartbeats             | true  | | | ORDINARY
+          a.checkpoints.internal | true  | | | MIRROR_CHECKPOINTS
+          registry               | true  | {'subject':'a','magic':1,'keytype':'SCHEMA'} | {} | SCHEMA_REGISTRY
+          history                | false | | {'source' : {},'position' : {},'ddl' : 'x'} | SCHEMA_HISTORY
+          schema-history         | false | | {'table':'t'} | ORDINARY
+          """)
   void keys_count_for_more_than_names(
       String topic, boolean compacted, String key, String value, TopicKind expected) {
     List<TopicRecord> records =

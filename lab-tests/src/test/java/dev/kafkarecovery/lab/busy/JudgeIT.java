@@ -29,13 +29,12 @@ final class JudgeIT {
       Map<Integer, Long> kept = new HashMap<>();
       // Kafka elects the first live replica.
       Map.of(0, 1, 1, 2, 2, 1)
-          .forEach(
-              (partition, leader) ->
-                  kept.put(
-                      partition,
-                      lab.replicaLog(leader, BusyTopic.SMALL.topic, partition)
-                          .orElseThrow()
-                          .logEndOffset()));
+          .forEach((partition, leader) ->
+              kept.put(
+                  partition,
+                  lab.replicaLog(leader, BusyTopic.SMALL.topic, partition)
+                      .orElseThrow()
+                      .logEndOffset()));
       List<Integer> truncated = new ArrayList<>();
       for (Receipt receipt : Receipt.read(Busy.traffic(lab).folder(), BusyTopic.SMALL)) {
         if (receipt.offset() >= kept.getOrDefault(receipt.partition(), 0L)) {

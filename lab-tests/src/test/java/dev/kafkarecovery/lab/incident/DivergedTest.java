@@ -54,27 +54,25 @@ class DivergedTest {
   @Test
   void no_log_of_the_diverged_ones_is_the_beginning_of_another() {
     plans.stream()
-        .filter(
-            plan ->
-                Set.of(
-                        "epochs_that_only_one_side_knows",
-                        "common_epochs_then_different_tails",
-                        "leader_moved_with_every_loss",
-                        "compacted_with_gaps")
-                    .contains(plan.kind()))
+        .filter(plan ->
+            Set.of(
+                    "epochs_that_only_one_side_knows",
+                    "common_epochs_then_different_tails",
+                    "leader_moved_with_every_loss",
+                    "compacted_with_gaps")
+                .contains(plan.kind()))
         .map(DivergedTest::played)
-        .forEach(
-            history -> {
-              for (int one : SURVIVORS) {
-                for (int other : SURVIVORS) {
-                  if (one != other) {
-                    long last = history.ends().get(one) - 1;
-                    assertThat(history.generationAt(one, last))
-                        .isNotEqualTo(history.generationAt(other, last));
-                  }
-                }
+        .forEach(history -> {
+          for (int one : SURVIVORS) {
+            for (int other : SURVIVORS) {
+              if (one != other) {
+                long last = history.ends().get(one) - 1;
+                assertThat(history.generationAt(one, last))
+                    .isNotEqualTo(history.generationAt(other, last));
               }
-            });
+            }
+          }
+        });
   }
 
   @Test
@@ -99,14 +97,13 @@ class DivergedTest {
 
   private static LogHistory played(Plan plan) {
     LogHistory history = new LogHistory(plan.replicas());
-    PHASES.forEach(
-        phase -> {
-          history.enter(phase.getValue(), Diverged.elects(plan, phase.getKey()));
-          Integer written = plan.written().get(phase.getKey());
-          if (written != null) {
-            history.wrote(written);
-          }
-        });
+    PHASES.forEach(phase -> {
+      history.enter(phase.getValue(), Diverged.elects(plan, phase.getKey()));
+      Integer written = plan.written().get(phase.getKey());
+      if (written != null) {
+        history.wrote(written);
+      }
+    });
     return history;
   }
 }

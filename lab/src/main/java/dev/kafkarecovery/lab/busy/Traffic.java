@@ -46,26 +46,19 @@ public final class Traffic {
     }
 
     ScheduledExecutorService timer = Executors.newScheduledThreadPool(producers.size());
-    producers.forEach(
-        (topic, producer) -> {
-          var unused =
-              timer.scheduleWithFixedDelay(
-                  producer::tick, 0, topic.pauseMillis, TimeUnit.MILLISECONDS);
-        });
+    producers.forEach((topic, producer) -> {
+      var unused =
+          timer.scheduleWithFixedDelay(producer::tick, 0, topic.pauseMillis, TimeUnit.MILLISECONDS);
+    });
     Runtime.getRuntime()
         .addShutdownHook(
-            new Thread(
-                () -> {
-                  timer.shutdown();
-                  producers.values().forEach(BusyProducer::finish);
-                }));
+            new Thread(() -> {
+              timer.shutdown();
+              producers.values().forEach(BusyProducer::finish);
+            }));
     new Thread(() -> consume(servers, BILLING, List.of(BusyTopic.SMALL.topic))).start();
-    new Thread(
-            () ->
-                consume(
-                    servers,
-                    ANALYTICS,
-                    List.of(BusyTopic.EXPIRING.topic, BusyTopic.COMPACTED.topic)))
+    new Thread(() ->
+        consume(servers, ANALYTICS, List.of(BusyTopic.EXPIRING.topic, BusyTopic.COMPACTED.topic)))
         .start();
     Files.createFile(folder.resolve(FILLED));
   }

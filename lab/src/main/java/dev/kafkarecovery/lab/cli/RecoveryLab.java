@@ -76,16 +76,14 @@ public final class RecoveryLab implements Callable<Integer> {
   public static int execute(PrintStream messages, String... args) {
     return new CommandLine(new RecoveryLab())
         .setCaseInsensitiveEnumValuesAllowed(true)
-        .setParameterExceptionHandler(
-            (problem, arguments) -> {
-              messages.println(problem.getMessage());
-              return USAGE;
-            })
-        .setExecutionExceptionHandler(
-            (problem, command, result) -> {
-              messages.println(problem instanceof LabException ? problem.getMessage() : problem);
-              return problem instanceof LabException.Usage ? USAGE : FAILED;
-            })
+        .setParameterExceptionHandler((problem, arguments) -> {
+          messages.println(problem.getMessage());
+          return USAGE;
+        })
+        .setExecutionExceptionHandler((problem, command, result) -> {
+          messages.println(problem instanceof LabException ? problem.getMessage() : problem);
+          return problem instanceof LabException.Usage ? USAGE : FAILED;
+        })
         .execute(args);
   }
 
@@ -120,10 +118,9 @@ public final class RecoveryLab implements Callable<Integer> {
                     : KafkaDistribution.home().resolve("bin/kafka-recovery").toString(),
                 "--bootstrap-server",
                 secured.map(SecuredAccess::servers).orElseGet(lab::bootstrapServers)));
-    secured.ifPresent(
-        access ->
-            command.addAll(
-                List.of("--command-config", access.clientProperties(Secured.ONCALL).toString())));
+    secured.ifPresent(access ->
+        command.addAll(
+            List.of("--command-config", access.clientProperties(Secured.ONCALL).toString())));
     if (options.ssh()) {
       SshAccess ssh = options.sshTo(lab);
       command.addAll(

@@ -97,11 +97,10 @@ final class UpCommand implements Callable<Integer> {
         lab.brokerIds()
             .forEach(id -> System.out.println("broker." + id + ".jmx.port=" + lab.jmxPort(id)));
         lab.secured().ifPresent(UpCommand::print);
-        ssh.ifPresent(
-            access -> {
-              System.out.println("broker.shell=" + access.brokerShell());
-              System.out.println("connect.via=" + access.connectVia());
-            });
+        ssh.ifPresent(access -> {
+          System.out.println("broker.shell=" + access.brokerShell());
+          System.out.println("connect.via=" + access.connectVia());
+        });
         lab.brokerIds().stream()
             .filter(id -> lab.addOnPort(id) != 0)
             .forEach(id -> System.out.println("broker." + id + ".addon.port=" + lab.addOnPort(id)));
@@ -142,8 +141,7 @@ final class UpCommand implements Callable<Integer> {
     System.out.println("secured.servers=" + access.servers());
     access
         .users()
-        .forEach(
-            user ->
-                System.out.println(user + ".client.properties=" + access.clientProperties(user)));
+        .forEach(user ->
+            System.out.println(user + ".client.properties=" + access.clientProperties(user)));
   }
 }

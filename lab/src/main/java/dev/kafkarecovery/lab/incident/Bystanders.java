@@ -117,12 +117,11 @@ final class Bystanders {
   /** What the groups that can be asked in the end have committed for a partition. */
   Map<String, Long> committed(TopicPartition partition) {
     Map<String, Long> offsets = new TreeMap<>();
-    COMMITS.forEach(
-        (group, all) -> {
-          if (all.containsKey(partition)) {
-            offsets.put(group, all.get(partition));
-          }
-        });
+    COMMITS.forEach((group, all) -> {
+      if (all.containsKey(partition)) {
+        offsets.put(group, all.get(partition));
+      }
+    });
     return offsets;
   }
 
@@ -136,17 +135,15 @@ final class Bystanders {
 
   /** Holds commits and open transactions against the cluster; throws at the first difference. */
   void check() {
-    COMMITS.forEach(
-        (group, offsets) ->
-            IncidentCheck.same("The commits of " + group, offsets, topics.committed(group)));
+    COMMITS.forEach((group, offsets) ->
+        IncidentCheck.same("The commits of " + group, offsets, topics.committed(group)));
     for (TopicPartition partition : transfers) {
       openTransactions(partition)
-          .forEach(
-              (broker, open) ->
-                  IncidentCheck.same(
-                      "The open transactions of " + partition + " on " + broker,
-                      open,
-                      topics.openTransactions(partition, broker)));
+          .forEach((broker, open) ->
+              IncidentCheck.same(
+                  "The open transactions of " + partition + " on " + broker,
+                  open,
+                  topics.openTransactions(partition, broker)));
     }
   }
 }

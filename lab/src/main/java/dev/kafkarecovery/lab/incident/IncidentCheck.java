@@ -96,12 +96,11 @@ final class IncidentCheck {
     if (history != null) {
       history
           .ends()
-          .forEach(
-              (id, end) ->
-                  same(
-                      "The log end of " + partition + " on " + id,
-                      end,
-                      log(partition, id).logEndOffset()));
+          .forEach((id, end) ->
+              same(
+                  "The log end of " + partition + " on " + id,
+                  end,
+                  log(partition, id).logEndOffset()));
       compareEpochs(partition, history);
     }
     List<Integer> assignment = Topics.ids(info.replicas());

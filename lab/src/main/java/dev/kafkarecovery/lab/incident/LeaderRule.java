@@ -25,9 +25,8 @@ final class LeaderRule {
       List<Integer> assignment, Map<Integer, ReplicaLog> live, Set<Integer> eligible) {
     return live.entrySet().stream()
         .min(
-            Comparator.comparing(
-                    (Map.Entry<Integer, ReplicaLog> replica) ->
-                        -replica.getValue().lastWrittenEpoch())
+            Comparator.comparing((Map.Entry<Integer, ReplicaLog> replica) ->
+                    -replica.getValue().lastWrittenEpoch())
                 .thenComparing(replica -> -replica.getValue().logEndOffset())
                 .thenComparing(replica -> !eligible.contains(replica.getKey()))
                 .thenComparing(replica -> assignment.indexOf(replica.getKey())))

@@ -54,16 +54,15 @@ final class LogHistory {
         before
             .filter(candidates::contains)
             .or(() -> replicas.stream().filter(candidates::contains).findFirst());
-    leader.ifPresent(
-        now -> {
-          if (!leader.equals(before)) {
-            generation++;
-          }
-          inSync = new HashSet<>(replicas);
-          inSync.retainAll(up);
-          copy(log(now));
-          deletedBefore(start(now));
-        });
+    leader.ifPresent(now -> {
+      if (!leader.equals(before)) {
+        generation++;
+      }
+      inSync = new HashSet<>(replicas);
+      inSync.retainAll(up);
+      copy(log(now));
+      deletedBefore(start(now));
+    });
   }
 
   private void copy(NavigableMap<Long, Integer> log) {

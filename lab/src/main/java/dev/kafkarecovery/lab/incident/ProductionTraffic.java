@@ -47,18 +47,17 @@ final class ProductionTraffic implements AutoCloseable {
 
   /** Fills so many offsets of each partition; then the groups commit all orders so far. */
   void write(Phase phase, Map<TopicPartition, Integer> offsets) {
-    offsets.forEach(
-        (partition, count) -> {
-          switch (partition.topic()) {
-            case TRANSACTIONAL -> {}
-            case COMPRESSED -> compressing.send(partition, count);
-            case COMPACTED -> {
-              plain.send(partition, count - 1);
-              plain.sendTombstone(partition);
-            }
-            default -> plain.send(partition, count);
-          }
-        });
+    offsets.forEach((partition, count) -> {
+      switch (partition.topic()) {
+        case TRANSACTIONAL -> {}
+        case COMPRESSED -> compressing.send(partition, count);
+        case COMPACTED -> {
+          plain.send(partition, count - 1);
+          plain.sendTombstone(partition);
+        }
+        default -> plain.send(partition, count);
+      }
+    });
     plain.awaitAcknowledged();
     compressing.awaitAcknowledged();
 
@@ -97,14 +96,13 @@ final class ProductionTraffic implements AutoCloseable {
     transact(Topics.nameIn(2, 4, "payouts"), stillWritable(TRANSACTIONAL), Transaction.OPEN);
     int before = acknowledged.size();
     CompletableFuture<Void> crashed =
-        CompletableFuture.runAsync(
-            () -> {
-              Await.until(
-                  "the producers to write",
-                  Duration.ofSeconds(60),
-                  () -> acknowledged.size() > before + 200);
-              crash.run();
-            });
+        CompletableFuture.runAsync(() -> {
+          Await.until(
+              "the producers to write",
+              Duration.ofSeconds(60),
+              () -> acknowledged.size() > before + 200);
+          crash.run();
+        });
     while (!crashed.isDone()) {
       stillWritable(ORDERS).forEach(partition -> plain.send(partition, 1));
       stillWritable(COMPRESSED).forEach(partition -> compressing.send(partition, 1));
