@@ -18,6 +18,7 @@
   </modules>
 
   <properties>
+    <!-- The add-on and the tools run on a broker's Java, and Kafka 4 supports 17. -->
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-29T00:00:00Z</project.build.outputTimestamp>
@@ -30,21 +31,20 @@
     <kafka.version>4.4.0</kafka.version>
     <lanterna.version>3.1.5</lanterna.version>
     <picocli.version>4.7.7</picocli.version>
-    <jackson.version>2.23.0</jackson.version>
-    <logback.version>1.5.38</logback.version>
-    <slf4j.version>2.0.17</slf4j.version>
-    <jose4j.version>0.9.6</jose4j.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <jackson.version>2.23.1</jackson.version>
+    <logback.version>1.6.10</logback.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <jose4j.version>0.9.7</jose4j.version>
+    <jspecify.version>1.0.1</jspecify.version>
 
-    <junit.version>5.14.4</junit.version>
-    <junit-platform.version>1.14.4</junit-platform.version>
+    <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <jqwik.version>1.9.3</jqwik.version>
-    <archunit.version>1.5.0</archunit.version>
-    <json-schema-validator.version>1.5.9</json-schema-validator.version>
+    <archunit.version>1.5.1</archunit.version>
+    <json-schema-validator.version>3.0.9</json-schema-validator.version>
 
-    <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <google-java-format.version>2.0.0</google-java-format.version>
     <!-- More than two cores need, since many tests wait for deadlines. Each fork loads and compiles the code again. -->
     <test.forks>3</test.forks>
@@ -180,22 +180,22 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.4.0</version>
-        </plugin>
-        <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
-          <artifactId>maven-jar-plugin</artifactId>
           <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-jar-plugin</artifactId>
+          <version>3.5.1</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.9.0</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.7.0</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
             <forkCount>${test.forks}</forkCount>
@@ -208,7 +208,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.7.0</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
             <!-- The slow ones begin first by their names, so that none runs alone at the end. -->
@@ -231,7 +231,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.5.1</version>
+          <version>3.8.1</version>
         </plugin>
       </plugins>
     </pluginManagement>
@@ -273,7 +273,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.2</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>versions</id>
@@ -283,7 +283,7 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.8,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <requireJavaVersion>
                   <version>[17,)</version>
@@ -296,7 +296,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
+        <version>3.16.0</version>
         <configuration>
           <compilerArgs>
             <!-- Linking string concatenation at run time slows every start and each first frame. -->
@@ -348,6 +348,23 @@
       <build>
         <plugins>
           <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>versions</id>
+                <configuration>
+                  <rules>
+                    <requireJavaVersion>
+                      <version>[25,)</version>
+                      <message>The tests and the checks of the code need JDK 25. Set JAVA_HOME to one, or build only the product with -DskipTests.</message>
+                    </requireJavaVersion>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>
             <version>3.12.0</version>
@@ -379,7 +396,8 @@
                 <arg>-Werror</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.kafkarecovery</arg>
+                <!-- Templates of whole files are named constants, even if they are used once. -->
+                <arg>-Xplugin:ErrorProne -Xep:InlineFormatString:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.kafkarecovery</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>
@@ -443,7 +461,7 @@
                     <artifactItem>
                       <groupId>org.junit.platform</groupId>
                       <artifactId>junit-platform-console-standalone</artifactId>
-                      <version>${junit-platform.version}</version>
+                      <version>${junit.version}</version>
                       <overWrite>true</overWrite>
                     </artifactItem>
                   </artifactItems>

@@ -47,6 +47,7 @@
   </dependencies>
 
   <build>
+    <finalName>kafka-recovery-addon</finalName>
     <resources>
       <resource>
         <directory>src/main/resources</directory>
@@ -81,6 +82,10 @@
             </goals>
             <configuration>
               <release>8</release>
+              <compilerArgs combine.children="append">
+                <!-- javac calls this release obsolete. -->
+                <arg>-Xlint:-options</arg>
+              </compilerArgs>
               <includes>
                 <include>${agent}</include>
               </includes>
@@ -128,7 +133,6 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
-          <finalName>kafka-recovery-addon</finalName>
           <archive>
             <manifest>
               <addDefaultImplementationEntries>true</addDefaultImplementationEntries>

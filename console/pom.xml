@@ -42,7 +42,7 @@
         <!-- For the option version. Without git the file stays empty, and no commit is shown. -->
         <groupId>io.github.git-commit-id</groupId>
         <artifactId>git-commit-id-maven-plugin</artifactId>
-        <version>9.2.0</version>
+        <version>10.1.1</version>
         <executions>
           <execution>
             <id>commit</id>

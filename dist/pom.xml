@@ -30,7 +30,7 @@
     <dependency>
       <groupId>org.ow2.asm</groupId>
       <artifactId>asm</artifactId>
-      <version>9.9.1</version>
+      <version>9.11.1</version>
       <scope>provided</scope>
     </dependency>
   </dependencies>

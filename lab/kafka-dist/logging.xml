@@ -34,7 +34,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.9.0</version>
+          <version>3.11.0</version>
           <configuration>
             <includeGroupIds>org.slf4j,log4j,ch.qos.reload4j,org.apache.logging.log4j</includeGroupIds>
           </configuration>

@@ -11,8 +11,8 @@
 
   <properties>
     <kafka.version>4.4.0</kafka.version>
-    <logback.version>1.5.38</logback.version>
-    <slf4j.version>2.0.17</slf4j.version>
+    <logback.version>1.6.10</logback.version>
+    <slf4j.version>2.0.20</slf4j.version>
   </properties>
 
   <!-- Logback needs SLF4J 2; Kafka is compiled against 1.7 and runs on both. -->
@@ -50,7 +50,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.9.0</version>
+          <version>3.11.0</version>
           <configuration>
             <!-- Tools that are run by hand use Logback. The nodes get Kafka's own binding from logging.xml. -->
             <excludeArtifactIds>slf4j-reload4j,slf4j-log4j12</excludeArtifactIds>

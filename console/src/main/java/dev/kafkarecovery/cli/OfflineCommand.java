@@ -35,8 +35,6 @@ import picocli.CommandLine.Option;
 
 /** The options and checks of the verbs that were modes of kafka-unclean-recovery.sh. */
 abstract class OfflineCommand extends VerbCommand {
-  /** The field {@code tool} of their JSON. */
-
   /** Those that only some of these verbs take. */
   private static final List<String> OPTIONAL =
       List.of(

@@ -97,7 +97,7 @@ public final class ShellWord {
       escaped = !escaped && letter == '\\' && quote != '\'';
     }
     lines.add(line.toString());
-    return lines;
+    return List.copyOf(lines);
   }
 
   /** Of the option that begins here, with its value. */

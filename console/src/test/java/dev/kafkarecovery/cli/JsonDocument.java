@@ -5,20 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.networknt.schema.JsonSchema;
-import com.networknt.schema.JsonSchemaFactory;
-import com.networknt.schema.SpecVersion;
 import java.io.IOException;
-import java.nio.file.Path;
 
 /**
  * Reads what a tool printed with {@code --output json}: it must be as docs/report.schema.json says.
  */
 public final class JsonDocument {
-  private static final JsonSchema SCHEMA =
-      JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V202012)
-          .getSchema(
-              Path.of(System.getProperty("recovery.home"), "docs", "report.schema.json").toUri());
+  private static final PublishedSchema SCHEMA = PublishedSchema.inDocs("report.schema.json");
 
   private JsonDocument() {}
 

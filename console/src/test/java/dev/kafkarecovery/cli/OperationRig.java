@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.networknt.schema.JsonSchema;
-import com.networknt.schema.JsonSchemaFactory;
-import com.networknt.schema.SpecVersion;
 import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.fake.FakeCluster;
@@ -28,11 +25,8 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 final class OperationRig {
   static final long FIRST_WRITE_MS = 1_796_000_000_000L;
 
-  private static final JsonSchema SCHEMA =
-      JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V202012)
-          .getSchema(
-              Path.of(System.getProperty("recovery.home"), "docs", "incident-report.schema.json")
-                  .toUri());
+  private static final PublishedSchema SCHEMA =
+      PublishedSchema.inDocs("incident-report.schema.json");
 
   /** The clock of the commands, which stands still. */
   volatile Instant now = Instant.parse("2026-11-29T12:04:31Z");

@@ -6,8 +6,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.networknt.schema.JsonSchemaFactory;
-import com.networknt.schema.SpecVersion;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,11 +35,7 @@ final class ReleasedJson {
   private ReleasedJson() {}
 
   static void assertValid(Path schema, String output) throws IOException {
-    assertThat(
-            JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V202012)
-                .getSchema(schema.toUri())
-                .validate(JSON.readTree(output)))
-        .isEmpty();
+    assertThat(new PublishedSchema(schema).validate(JSON.readTree(output))).isEmpty();
   }
 
   /** The output has the fields of a verb's document and of its result, from another incident. */

@@ -6,9 +6,6 @@ import static dev.kafkarecovery.cli.RestoreRig.transactional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.networknt.schema.JsonSchema;
-import com.networknt.schema.JsonSchemaFactory;
-import com.networknt.schema.SpecVersion;
 import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.fake.FakeCluster;
@@ -28,10 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Where the verbs differ from the released programs: defaults, exit statuses and JSON. */
 final class VerbResultsTest {
   private static final String ELECT = "elect --all-offline-partitions --lost-brokers 3 --yes";
-  private static final JsonSchema SCHEMA =
-      JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V202012)
-          .getSchema(
-              Path.of(System.getProperty("recovery.home"), "docs", "output.schema.json").toUri());
+  private static final PublishedSchema SCHEMA = PublishedSchema.inDocs("output.schema.json");
 
   private final Path folder;
   private final RestoreRig incident;
@@ -233,8 +227,8 @@ final class VerbResultsTest {
     // These appear as a CHECK with the field "before".
     published.removeAll(Set.of(Action.END_HOLD, Action.READ_SOURCES, Action.SEARCH_ELECTIONS));
 
-    assertThat(SCHEMA.getSchemaNode().at("/properties/steps/items/properties/action/enum"))
-        .map(action -> Action.valueOf(action.asText()))
+    assertThat(SCHEMA.strings("/properties/steps/items/properties/action/enum"))
+        .map(Action::valueOf)
         .containsExactlyElementsOf(published);
   }
 

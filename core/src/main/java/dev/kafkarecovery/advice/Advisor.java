@@ -113,7 +113,7 @@ public final class Advisor {
               .thenComparing(Step::action)
               .thenComparing(Step::insteadOfWaiting)
               .thenComparing(step -> timeLeft(step, evidence))
-              .thenComparing(step -> -step.partitionCount()));
+              .thenComparingInt(step -> -step.partitionCount()));
       deferWaiting(steps);
       during.deferWait(steps);
     } else {

@@ -103,7 +103,7 @@ record NodeSteps(
     if (pod.needsReader() && (harmful || (!mayServeSoon && !lost.contains(node.node())))) {
       actions.add(Action.ADD_READER);
     }
-    return actions;
+    return List.copyOf(actions);
   }
 
   /** For the nodes with unsaved records of their own, which any start would truncate. */

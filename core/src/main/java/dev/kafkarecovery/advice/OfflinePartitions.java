@@ -102,7 +102,7 @@ public final class OfflinePartitions {
     }
     groups.sort(
         Comparator.comparing((OfflineGroup group) -> group.offlineCase().step())
-            .thenComparing(group -> -group.decisions().size()));
+            .thenComparingInt(group -> -group.decisions().size()));
     return groups;
   }
 

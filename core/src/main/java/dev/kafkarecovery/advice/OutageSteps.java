@@ -63,7 +63,7 @@ record OutageSteps(Evidence evidence, Map<Integer, StartAdvice> nodes, Set<Integ
         running.stream().filter(id -> !runsNoBroker(id) && !troubled.contains(id)).toList(), steps);
     steps.addAll(reading);
     order.forEach(id -> steps.add(Step.of(Stage.AWAITED_BROKERS, action(id), List.of(id))));
-    return steps;
+    return List.copyOf(steps);
   }
 
   /** A broker with older logs is not offered in place of one whose verdict is about to come. */

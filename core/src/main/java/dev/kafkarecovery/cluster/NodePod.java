@@ -248,6 +248,6 @@ public record NodePod(
         paused.add(pod);
       }
     }
-    return paused;
+    return List.copyOf(paused);
   }
 }

@@ -283,7 +283,7 @@ public final class SalvageLedger {
         holders.add(broker);
       }
     }
-    return holders;
+    return Collections.unmodifiableSet(holders);
   }
 
   /** Returns the offset up to which the leader of this epoch was shown to have a tail's records. */

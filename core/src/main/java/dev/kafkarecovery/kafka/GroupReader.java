@@ -242,7 +242,7 @@ record GroupReader(Leaders leaders, Duration timeLimit) {
     for (String name : groups) {
       answers.addAll(fetchOffsets(broker, List.of(name), deadline));
     }
-    return answers;
+    return List.copyOf(answers);
   }
 
   private static void take(OffsetFetchResponseGroup group, Progress progress) {

@@ -7,6 +7,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.common.Chunks;
 import dev.kafkarecovery.common.Deadline;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -279,6 +280,6 @@ final class LeaderReader {
         answers.put(new TopicPartition(topic.name(), response.partitionIndex()), response);
       }
     }
-    return answers;
+    return Collections.unmodifiableMap(answers);
   }
 }

@@ -174,7 +174,7 @@ public record Diagnosis(
         }
       }
     }
-    faults.sort(Comparator.comparing(fault -> Causes.ALL.indexOf(Causes.of(fault))));
+    faults.sort(Comparator.comparingInt(fault -> Causes.ALL.indexOf(Causes.of(fault))));
     Diagnosis found =
         new Diagnosis(
             logged,

@@ -80,7 +80,7 @@ public final class GapSearch {
     long truncation = Truncation.offset(partition, partition.leader().getAsInt(), node).orElse(0);
     List<LogFlaw> gaps = new ArrayList<>(flaws);
     gaps.removeIf(flaw -> flaw.kind() != LogFlaw.Kind.GAP || flaw.from() >= truncation);
-    return gaps;
+    return List.copyOf(gaps);
   }
 
   /** Empty if the leader has that gap too. */

@@ -248,7 +248,7 @@ public record LedgerUpdate(RecoveryContext context) {
         doubtful.addAll(kept.get());
       } else if (kept.isEmpty() || (!kept.get().isEmpty() && !log.epochsLost())) {
         // The next check asks again: a broker that has just started may yet truncate them.
-        following.remove(broker);
+        following.remove(/* element */ broker);
       }
     }
     Set<FlawedReplica> diverged = new LinkedHashSet<>();

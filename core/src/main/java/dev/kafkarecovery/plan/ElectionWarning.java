@@ -80,7 +80,7 @@ public record ElectionWarning(Kind kind, int broker, Optional<LogDirectory> dire
     Map<ElectionWarning, List<TopicPartition>> all =
         new TreeMap<>(
             Comparator.comparing(ElectionWarning::kind)
-                .thenComparing(ElectionWarning::broker)
+                .thenComparingInt(ElectionWarning::broker)
                 .thenComparing(warning -> warning.directory.map(LogDirectory::path).orElse("")));
     for (PartitionState partition : snapshot.partitions()) {
       Optional<Replica> leader =

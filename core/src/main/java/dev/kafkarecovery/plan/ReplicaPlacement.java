@@ -45,7 +45,7 @@ public final class ReplicaPlacement {
                 Comparator.comparingLong((Broker broker) ->
                         taken.stream().filter(other -> other.rack().equals(broker.rack())).count())
                     .thenComparing(broker -> load.getOrDefault(broker.id(), 0))
-                    .thenComparing(Broker::id));
+                    .thenComparingInt(Broker::id));
         leaders.merge(next.id(), taken.isEmpty() ? 1 : 0, Integer::sum);
         replicas.merge(next.id(), 1, Integer::sum);
         free.remove(next);

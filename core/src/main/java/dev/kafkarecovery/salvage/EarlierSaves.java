@@ -83,7 +83,7 @@ final class EarlierSaves {
             new ListedFile(save.saved().directory(save.salvage()).resolve(file.name()), file));
       }
     }
-    return files;
+    return List.copyOf(files);
   }
 
   private synchronized Map<LogId, Save> byLog() {

@@ -210,7 +210,7 @@ public final class Salvager implements RecordSaver, AutoCloseable {
     taken.sort(
         Comparator.comparing(
             SavedContent::span,
-            Comparator.comparing(RecordSpan::partition).thenComparing(RecordSpan::broker)));
+            Comparator.comparing(RecordSpan::partition).thenComparingInt(RecordSpan::broker)));
     return taken;
   }
 

@@ -57,7 +57,7 @@ public final class SavedRecordsOptions {
             .filter(saved -> includes(saved.range()))
             .sorted(
                 Comparator.comparing((SavedRange saved) -> saved.range().partition())
-                    .thenComparing(saved -> saved.range().broker()))
+                    .thenComparingInt(saved -> saved.range().broker()))
             .toList();
     if (chosen.isEmpty() && !all.ranges().isEmpty()) {
       throw new UsageException(
@@ -88,7 +88,7 @@ public final class SavedRecordsOptions {
     return all.with(
         all.ranges().stream()
             .filter(saved -> chosen.contains(saved.range().partition()))
-            .sorted(Comparator.comparing(saved -> saved.range().broker()))
+            .sorted(Comparator.comparingInt(saved -> saved.range().broker()))
             .toList());
   }
 

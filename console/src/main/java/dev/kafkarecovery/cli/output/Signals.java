@@ -45,6 +45,7 @@ public final class Signals {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // A proxy's equals would call itself.
   private static void handle(String name, IntConsumer action) throws ReflectiveOperationException {
     Class<?> signalClass = Class.forName("sun.misc.Signal");
     Class<?> handlerClass = Class.forName("sun.misc.SignalHandler");

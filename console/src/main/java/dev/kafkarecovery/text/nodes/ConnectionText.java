@@ -72,7 +72,7 @@ public final class ConnectionText {
     List<String> lines = new ArrayList<>();
     lines.add("No answer so far. The console keeps trying these addresses:");
     failure.attempts().forEach(attempt -> lines.add("- " + line(attempt)));
-    return lines;
+    return List.copyOf(lines);
   }
 
   private static String line(Attempt attempt) {

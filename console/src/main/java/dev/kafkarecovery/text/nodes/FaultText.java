@@ -86,7 +86,7 @@ public final class FaultText {
     Reassignment inFlight = partition.reassignment();
     boolean cancel = inFlight.removing().contains(intact);
     List<Integer> order = new ArrayList<>(partition.replicas());
-    order.remove(intact);
+    order.remove(/* element */ intact);
     order.add(0, intact);
     if (cancel) {
       order.removeAll(inFlight.adding());

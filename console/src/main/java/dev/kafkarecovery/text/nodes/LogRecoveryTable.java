@@ -32,7 +32,7 @@ public final class LogRecoveryTable {
     }
     all.sort(
         Comparator.comparing((Row row) -> row.broker().serving())
-            .thenComparing(row -> -row.bringsBack()));
+            .thenComparingInt(row -> -row.bringsBack()));
     rows = List.copyOf(all);
   }
 

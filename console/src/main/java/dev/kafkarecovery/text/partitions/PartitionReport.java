@@ -102,7 +102,7 @@ public final class PartitionReport {
             decisions.stream().collect(Collectors.groupingBy(OfflineCase::of)).values());
     groups.sort(
         Comparator.comparing((List<Decision> group) -> OfflineCase.of(group.get(0)).step())
-            .thenComparing(group -> -group.size())
+            .thenComparingInt(group -> -group.size())
             .thenComparing(group -> group.get(0).id()));
     return groups;
   }

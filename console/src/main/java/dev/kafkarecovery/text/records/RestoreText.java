@@ -171,7 +171,7 @@ public final class RestoreText {
                 counted ? Words.count(records, "record") : "records",
                 Words.count(proposal.blockers().size(), "partition")));
     lines.addAll(blockers(proposal.blockers(), advice));
-    return lines;
+    return List.copyOf(lines);
   }
 
   /** Each blocker once with its partitions, and each cause's next step. */

@@ -170,7 +170,7 @@ public final class ResultText {
       }
     }
     return causes.entrySet().stream()
-        .sorted(Comparator.comparing(entry -> -entry.getValue().size()))
+        .sorted(Comparator.comparingInt(entry -> -entry.getValue().size()))
         .map(entry -> notice(entry.getKey(), entry.getValue()))
         .toList();
   }

@@ -187,7 +187,7 @@ public final class RemedyScript {
           new PodCommands(remedy.pod().get())
               .once(remedy.user().id() == 0, String.join(" && ", lines)));
     }
-    return lines;
+    return List.copyOf(lines);
   }
 
   private static String word(Path path) {

@@ -247,7 +247,7 @@ public final class QuorumStepText {
     if (next.isEmpty()) {
       lines.add(AdviceLine.of("A check finds no other step."));
     }
-    return lines;
+    return List.copyOf(lines);
   }
 
   private List<AdviceLine> read(QuorumStep step) {
@@ -281,7 +281,7 @@ public final class QuorumStepText {
               "Only if a machine is gone for good, declare it lost with %s. To rebuild a voter, set up a new machine with its address and configuration, and do not start Kafka there."
                   .formatted(invocation("b", "--lost-nodes"))));
     }
-    return lines;
+    return List.copyOf(lines);
   }
 
   private List<AdviceLine> choose() {

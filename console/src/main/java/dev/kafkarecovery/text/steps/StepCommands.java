@@ -130,7 +130,7 @@ public final class StepCommands {
               .instruction(connection));
     }
     all.addAll(ofAction());
-    return all;
+    return List.copyOf(all);
   }
 
   private List<Instruction> ofAction() {

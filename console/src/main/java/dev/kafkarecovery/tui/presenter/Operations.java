@@ -103,7 +103,7 @@ public final class Operations {
         };
     Consumer<Runnable> replace =
         next -> {
-          boolean wanted = app.top() == waiting;
+          boolean wanted = app.top().equals(waiting);
           app.close(waiting);
           if (wanted) {
             next.run();

@@ -107,7 +107,7 @@ public final class RestorePresenter {
                 .reviewedBy(review));
       }
     }
-    return rows;
+    return List.copyOf(rows);
   }
 
   /** Whether the console's restore, which writes only to source topics, is this finding's step. */

@@ -65,8 +65,8 @@ final class BrokersPane {
     absent.sort(
         Comparator.comparing((BrokerRow row) -> !warns(row))
             .thenComparing(BrokersPane::timeLeft)
-            .thenComparing(row -> -row.bringsBack())
-            .thenComparing(BrokerRow::id));
+            .thenComparingInt(row -> -row.bringsBack())
+            .thenComparingInt(BrokerRow::id));
   }
 
   private static Duration timeLeft(BrokerRow row) {

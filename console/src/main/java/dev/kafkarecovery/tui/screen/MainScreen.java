@@ -124,7 +124,7 @@ final class MainScreen extends Screen {
         Binding.move(Key.Kind.END, () -> cursor.jump(table.rows().size())).or(Key.of('G')));
     bindings.replaceAll(
         binding -> binding.disabled().get().isPresent() ? binding.labelled("") : binding);
-    return bindings;
+    return List.copyOf(bindings);
   }
 
   /** In the order in which the footer keeps them. */

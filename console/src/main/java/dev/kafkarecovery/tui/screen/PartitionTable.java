@@ -219,7 +219,7 @@ final class PartitionTable {
         .thenComparing(group -> OfflineCase.of(first.apply(group)).step())
         .thenComparing(
             group -> first.apply(group).timeLeft().asOptional().orElse(Duration.ofDays(1)))
-        .thenComparing(group -> -group.entries().size())
+        .thenComparingInt(group -> -group.entries().size())
         .thenComparing(group -> first.apply(group).id())
         .compare(partitionGroup, other);
   }

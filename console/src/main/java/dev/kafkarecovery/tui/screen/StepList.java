@@ -235,7 +235,7 @@ final class StepList {
       lines.add(
           "To take a later step meanwhile, move the cursor to it. To review an election all the same, select partitions with space, and press c.");
     }
-    return lines;
+    return List.copyOf(lines);
   }
 
   /** Takes the step's row out of these, if it has one. */

@@ -213,7 +213,7 @@ public final class App {
     clipboard.ifPresent(display::copy);
     clipboard = Optional.empty();
     Screen top = top();
-    if (!small && seen != top) {
+    if (!small && !top.equals(seen)) {
       seen = top;
       seenNanos = System.nanoTime();
     }
@@ -289,7 +289,7 @@ public final class App {
     if (small) {
       return;
     }
-    boolean blind = top.guarded() && (seen != top || atNanos - seenNanos < 0);
+    boolean blind = top.guarded() && (!top.equals(seen) || atNanos - seenNanos < 0);
     if (blind) {
       say("Keys typed before this screen appeared were ignored.");
     } else if (input instanceof Input.Paste paste) {

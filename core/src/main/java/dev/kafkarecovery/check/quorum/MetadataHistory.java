@@ -42,7 +42,7 @@ public record MetadataHistory(boolean active, List<MetadataCopy> logs) {
           takeForks(Collections.max(related, MetadataCopy.OLDEST_FIRST), related, evidence));
       all.add(joined(/* active= */ false, related));
     }
-    return all;
+    return List.copyOf(all);
   }
 
   /** Takes its logs out of the list. */

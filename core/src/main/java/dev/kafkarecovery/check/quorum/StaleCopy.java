@@ -102,7 +102,7 @@ public final class StaleCopy {
       }
     }
     signs.removeIf(sign -> sign.kind() == Kind.TOPIC);
-    return signs;
+    return List.copyOf(signs);
   }
 
   private static boolean hasGap(QuorumState state, int node) {
@@ -166,7 +166,7 @@ public final class StaleCopy {
     if (log.producerId() >= copy.nextProducerId()) {
       unknown.add(Kind.PRODUCER_ID);
     }
-    return unknown;
+    return List.copyOf(unknown);
   }
 
   private static boolean assigns(MetadataCopy metadata, TopicPartition id, int node) {

@@ -13,6 +13,7 @@ import dev.kafkarecovery.operation.RecoveryContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -221,6 +222,6 @@ final class FollowerWatch {
               ? last
               : new Sample(end, context.ticker().after(WINDOW)));
     }
-    return next;
+    return Collections.unmodifiableMap(next);
   }
 }

@@ -145,7 +145,7 @@ final class HighWatermarks {
         showing.add(swap);
       }
     }
-    return showing;
+    return List.copyOf(showing);
   }
 
   private void end(Collection<TopicPartition> ids, Function<TopicPartition, RepairResult> result) {

@@ -233,7 +233,7 @@ public final class MovePlanner {
                       to.stream().filter(other -> rack(other).equals(rack(broker))).count())
                   .thenComparing(broker -> load.getOrDefault(broker, 0))
                   .thenComparing(broker -> broker));
-      free.remove(next);
+      free.remove(/* element */ next);
       to.add(next);
       occupy(next, size);
     }

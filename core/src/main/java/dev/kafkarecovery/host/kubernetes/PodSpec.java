@@ -142,7 +142,7 @@ record PodSpec(JsonNode json) {
                 (JsonNode port) -> TLS.matcher(port.path("name").asText()).find() != tls)
             .thenComparing(
                 port -> tls && port.path("name").asText().matches(".*plain.*|tcp-clients"))
-            .thenComparing(PodSpec::rank));
+            .thenComparingInt(PodSpec::rank));
     return ports.stream().mapToInt(port -> port.path("containerPort").asInt()).findFirst();
   }
 

@@ -132,7 +132,7 @@ record FullVolume(StorageDirectory directory) implements DiskFault {
         }
       }
     }
-    all.sort(Comparator.comparing(Movable::replica).thenComparing(movable -> -movable.bytes()));
+    all.sort(Comparator.comparing(Movable::replica).thenComparingLong(movable -> -movable.bytes()));
     return all;
   }
 

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -116,7 +117,7 @@ public final class KnownPaths {
       change(paths.with(process.paths()));
       running.put(process.paths().id(), process.paths());
     }
-    return running;
+    return Collections.unmodifiableMap(running);
   }
 
   /** The directories in such places whose {@code meta.properties} names this cluster. Blocks. */

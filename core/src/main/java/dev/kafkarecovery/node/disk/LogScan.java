@@ -273,7 +273,7 @@ final class LogScan {
       epochs.add(new EpochEnd(entry.getKey(), until));
       until = entry.getValue();
     }
-    return epochs;
+    return List.copyOf(epochs);
   }
 
   /** Replaces the checkpoint's entries for the local segments by what the batches say. */

@@ -55,13 +55,13 @@ final class StartSigns {
         causes.add(sign);
       }
     }
-    causes.sort(Comparator.comparing(sign -> Causes.ALL.indexOf(sign.cause())));
+    causes.sort(Comparator.comparingInt(sign -> Causes.ALL.indexOf(sign.cause())));
     boolean allSideEffects = causes.stream().allMatch(sign -> sign.cause().is(Trait.SIDE_EFFECT));
     if (allSideEffects) {
       return causes.stream().limit(1).toList();
     }
     causes.removeIf(sign -> sign.cause().is(Trait.SIDE_EFFECT));
-    return causes;
+    return List.copyOf(causes);
   }
 
   /** For a log that could not be loaded because its partition.metadata ends too early. */

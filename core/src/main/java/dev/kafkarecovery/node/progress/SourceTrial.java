@@ -85,7 +85,7 @@ public record SourceTrial(
         failed.add(trial);
       }
       failed.sort(Comparator.comparing(trial -> trial.addresses().kind()));
-      return failed;
+      return List.copyOf(failed);
     } catch (ExecutionException e) {
       throw new IllegalStateException("a source could not be tested", e);
     } finally {

@@ -9,6 +9,7 @@ import dev.kafkarecovery.plan.OrderChange;
 import dev.kafkarecovery.plan.PlannedElection;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -122,7 +123,7 @@ final class ControllerRequests {
       answers.putAll(
           send(name, only(all, tooLarge.subList(half, tooLarge.size())), fields, request));
     }
-    return answers;
+    return Collections.unmodifiableMap(answers);
   }
 
   private static <V> Map<TopicPartition, V> only(

@@ -15,6 +15,7 @@ import dev.kafkarecovery.plan.RecoveryPlan;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -241,6 +242,6 @@ public final class ElectionOperation extends LeaderOperation {
         settled.add(decision.id());
       }
     }
-    return settled;
+    return Collections.unmodifiableSet(settled);
   }
 }

@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -255,6 +256,6 @@ public final class WholeLogs {
           .forEach(log -> topicIds.remove(log.topicId()));
       saved.put(disk.node(), topicIds);
     }
-    return saved;
+    return Collections.unmodifiableMap(saved);
   }
 }

@@ -62,7 +62,7 @@ final class LateMarkers {
         Comparator<RangeOutline> best =
             Comparator.<RangeOutline>comparingLong(outline -> outline.endOf(epoch))
                 .thenComparing(inSync::contains)
-                .thenComparing(outline -> outline.unfinishedAfter(epoch).size());
+                .thenComparingInt(outline -> outline.unfinishedAfter(epoch).size());
         ahead.merge(epoch, range, BinaryOperator.maxBy(best));
       }
     }

@@ -129,7 +129,7 @@ final class OriginHeaders {
           .flatMap(Position::tryParse)
           .ifPresent(origins::add);
     }
-    return origins;
+    return List.copyOf(origins);
   }
 
   /** Whether the positions that {@link #read} gives were taken over from another record. */

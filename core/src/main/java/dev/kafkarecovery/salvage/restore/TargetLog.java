@@ -428,7 +428,7 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
     }
     List<Position> own = new ArrayList<>(origins);
     own.removeIf(origin -> !origin.partition().equals(id));
-    return own;
+    return List.copyOf(own);
   }
 
   private boolean fixesOrder(SalvagedRecord record) {

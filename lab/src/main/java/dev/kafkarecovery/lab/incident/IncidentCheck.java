@@ -51,7 +51,8 @@ final class IncidentCheck {
   Expected verify(List<Plan> plans) {
     Map<TopicPartition, Plan> wanted =
         new TreeMap<>(
-            Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition));
+            Comparator.comparing(TopicPartition::topic)
+                .thenComparingInt(TopicPartition::partition));
     plans.forEach(plan -> wanted.put(plan.partition(), plan));
     Map<TopicPartition, TopicPartitionInfo> offline = awaitOffline(wanted.keySet());
     List<Expected.ExpectedPartition> partitions = new ArrayList<>();

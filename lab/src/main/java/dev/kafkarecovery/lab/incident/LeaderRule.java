@@ -25,11 +25,11 @@ final class LeaderRule {
       List<Integer> assignment, Map<Integer, ReplicaLog> live, Set<Integer> eligible) {
     return live.entrySet().stream()
         .min(
-            Comparator.comparing((Map.Entry<Integer, ReplicaLog> replica) ->
+            Comparator.comparingInt((Map.Entry<Integer, ReplicaLog> replica) ->
                     -replica.getValue().lastWrittenEpoch())
-                .thenComparing(replica -> -replica.getValue().logEndOffset())
+                .thenComparingLong(replica -> -replica.getValue().logEndOffset())
                 .thenComparing(replica -> !eligible.contains(replica.getKey()))
-                .thenComparing(replica -> assignment.indexOf(replica.getKey())))
+                .thenComparingInt(replica -> assignment.indexOf(replica.getKey())))
         .map(Map.Entry::getKey);
   }
 }
