@@ -4,6 +4,7 @@ import static dev.kafkarecovery.cli.RestoreRig.pay;
 import static dev.kafkarecovery.cli.RestoreRig.plain;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.TopicClient;
@@ -69,6 +70,26 @@ final class SalvageConsoleTest {
 
     assertThat(console.select("Save up to")).contains("Save up to 42 records");
     assertThat(console.press("c")).contains("Save up to 42 records");
+  }
+
+  @Test
+  void an_election_that_includes_the_save_stays_the_current_step_during_a_comparison()
+      throws Exception {
+    incident.rig.tools.checkDisks();
+    Partitions offline = pay().alive(1, "0:5").onDisk(3, "0:45").dead(4).isr(4);
+    incident.rig.cluster.put(offline);
+    new DiskFolder(folder.resolve("disk"), 3, FakeCluster.ID).log(offline.build()).fill(0, 45);
+    HeadlessConsole console = incident.rig.console("--log-dirs", "@disk", "--lost-brokers", "3,4");
+    assertThat(console.advice().steps())
+        .map(Step::action)
+        .containsSubsequence(Action.ELECT, Action.SAVE);
+
+    // Another partition outdates the comparison.
+    console.holdJobs();
+    incident.rig.cluster.put(Partitions.partition("other", 0).alive(1, "0:5").dead(4).isr(4));
+    console.refresh();
+
+    assertThat(console.currentStep().map(Step::action)).contains(Action.ELECT);
   }
 
   @Test

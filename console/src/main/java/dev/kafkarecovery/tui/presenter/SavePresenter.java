@@ -325,7 +325,10 @@ public final class SavePresenter {
     }
     Optional<Compared> known = current();
     if (known.isEmpty()) {
-      boolean awaited = !operations.running() && anyStepAsksForSave();
+      // The outline lacks a save that an election includes, and that election need not wait.
+      boolean awaited =
+          !operations.running()
+              && console.state().advice().outline().stream().anyMatch(SavePresenter::asksForSave);
       String title = "Find the records to save";
       return List.of(
           trouble.isEmpty()

@@ -52,6 +52,11 @@ public final class HeadlessConsole {
     rig.refresh();
   }
 
+  /** Background jobs that start from now on do not run. */
+  public void holdJobs() {
+    rig.hold();
+  }
+
   /** What quitting would print of the report. */
   public List<String> brief() {
     return rig.session.elections().brief();
