@@ -255,8 +255,7 @@
                   <directory>${project.build.directory}</directory>
                   <includes>
                     <include>lab-*.jar</include>
-                    <include>lib/console-*.jar</include>
-                    <include>lib/core-*.jar</include>
+                    <include>lib/*.jar</include>
                     <include>kafka-recovery-console-*.tar.gz*</include>
                     <!-- So that the next build compiles again what Error Prone has not seen. -->
                     <include>${unchecked.status}</include>

@@ -131,11 +131,14 @@ recovery_locate() {
 
 # Prints the class path. Always in the same order: the archive of loaded classes is bound to it.
 recovery_class_path() {
-  local LC_ALL=C IFS=: jars=() jar own=("$1"/console-*.jar)
-  # A release that was unpacked over an earlier one leaves that one's jars, which would come first.
-  ((${#own[@]} == 1)) || own=("$(printf '%s\n' "${own[@]}" | sort -V | tail -n 1)")
+  local LC_ALL=C IFS=: jars=() jar name versions
   for jar in "$1"/*.jar; do
-    [[ ${jar##*/} =~ ^(console|core)-[0-9] && $jar != *-"${own[0]##*/console-}" ]] || jars+=("$jar")
+    name=${jar##*/}
+    versions=("$1/${name%%-[0-9]*}"-[0-9]*.jar)
+    # A release that was unpacked over an earlier one leaves that one's jars, which would come first.
+    if ((${#versions[@]} <= 1)) || [[ $jar == "$(printf '%s\n' "${versions[@]}" | sort -V | tail -n 1)" ]]; then
+      jars+=("$jar")
+    fi
   done
   echo "${jars[*]}"
 }

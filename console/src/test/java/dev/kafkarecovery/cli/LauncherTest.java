@@ -96,6 +96,17 @@ final class LauncherTest {
   }
 
   @Test
+  void only_the_newest_version_of_a_library_is_used() throws Exception {
+    for (String jar : List.of("log-1.9", "log-1.10", "log-core-1.2", "zstd-1.5-9", "zstd-1.5-17")) {
+      Files.writeString(lib.resolve(jar + ".jar"), "");
+    }
+    assertThat(run(bin.resolve("kafka-repair")).output())
+        .contains(
+            "/core-1.jar:%1$s/log-1.10.jar:%1$s/log-core-1.2.jar:%1$s/zstd-1.5-17.jar>"
+                .formatted(lib));
+  }
+
+  @Test
   void options_and_jars_can_be_added_and_the_environment_of_a_broker_does_not_count()
       throws Exception {
     variables.put("KAFKA_RECOVERY_OPTS", "-Xmx3g -Dmine=*");
