@@ -358,6 +358,13 @@
                       <version>[25,)</version>
                       <message>The tests and the checks of the code need JDK 25. Set JAVA_HOME to one, or build only the product with -DskipTests.</message>
                     </requireJavaVersion>
+                    <!-- No shipped library may need a newer Java than the product. -->
+                    <enforceBytecodeVersion>
+                      <maxJdkVersion>${maven.compiler.release}</maxJdkVersion>
+                      <ignoredScopes>
+                        <ignoredScope>test</ignoredScope>
+                      </ignoredScopes>
+                    </enforceBytecodeVersion>
                   </rules>
                 </configuration>
               </execution>

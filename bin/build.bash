@@ -5,7 +5,7 @@
 recovery_build() {
   local home=$1 command=(mvn -B -DskipTests -pl "$2" -am package)
   if ! command -v mvn >/dev/null; then
-    echo "Not built yet, and there is no mvn on the PATH. Install Maven and a JDK 17 or newer, or see $home/docs/setup/install.md." >&2
+    echo "Not built yet, and there is no mvn on the PATH. Install Maven 3.10 and a JDK 17 or newer, or see $home/docs/setup/install.md." >&2
     exit 2
   fi
   echo "Not built yet. Building once: ${command[*]}" >&2

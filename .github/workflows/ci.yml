@@ -21,10 +21,11 @@ jobs:
       DEBIAN_FRONTEND: noninteractive
       LANG: C.UTF-8
     steps:
-      - run: apt-get update -q && apt-get install -q -y git maven openjdk-17-jdk-headless
+      - run: apt-get update -q && apt-get install -q -y git maven
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      - uses: ./.github/actions/toolchain
       - run: .ci/run
       - if: failure()
         uses: actions/upload-artifact@v6

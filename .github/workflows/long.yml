@@ -43,10 +43,11 @@ jobs:
       DEBIAN_FRONTEND: noninteractive
       LANG: C.UTF-8
     steps:
-      - run: apt-get update -q && apt-get install -q -y git maven openjdk-17-jdk-headless
+      - run: apt-get update -q && apt-get install -q -y git maven
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      - uses: ./.github/actions/toolchain
       - if: contains(matrix.class, 'Kubernetes')
         uses: mamba-org/setup-micromamba@v2
         with:

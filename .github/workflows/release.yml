@@ -22,11 +22,7 @@ jobs:
         with:
           fetch-depth: 0
           persist-credentials: false
-      # This JDK becomes the archive's runtime, so it must not be tied to one Linux distribution.
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: '17'
+      - uses: ./.github/actions/toolchain
       - run: .ci/release "$GITHUB_REF_NAME"
       - run: gh release create "$GITHUB_REF_NAME" target/release/* --verify-tag --notes 'See CHANGELOG.md and docs/upgrading.md.'
         env:
