@@ -29,6 +29,9 @@ final class Jvm {
   private static final List<String> HUGE_PAGES =
       List.of("-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UseTransparentHugePages", "-Xlog:disable");
 
+  /** The compression libraries load native code, and Java 24 and newer warn without this. */
+  private static final String NATIVE_ACCESS = "--enable-native-access=ALL-UNNAMED";
+
   private Jvm() {}
 
   /** A JVM that runs a class of a Kafka release and logs to a file, with nothing on its stdin. */
@@ -38,6 +41,7 @@ final class Jvm {
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(SMALL);
     command.addAll(HUGE_PAGES);
+    command.add(NATIVE_ACCESS);
     if (KafkaDistribution.usesLog4j2(jars)) {
       command.add("-Dlog4j2.configurationFile=" + Jvm.class.getResource("log4j2-node.properties"));
     } else {
@@ -73,6 +77,7 @@ final class Jvm {
             "-Xmn32m",
             "-XX:TieredStopAtLevel=1",
             "-XX:+UseSerialGC",
+            NATIVE_ACCESS,
             "-Dlogback.configurationFile=dev/kafkarecovery/lab/logback-lab.xml",
             "-cp",
             System.getProperty("java.class.path"),
