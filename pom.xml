@@ -272,7 +272,8 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.8.0</version>
+        <!-- The last one that loads on Maven 3.8, whose users it must tell which Maven they need. -->
+        <version>3.7.0</version>
         <executions>
           <execution>
             <id>versions</id>
@@ -358,6 +359,16 @@
                       <version>[25,)</version>
                       <message>The tests and the checks of the code need JDK 25. Set JAVA_HOME to one, or build only the product with -DskipTests.</message>
                     </requireJavaVersion>
+                  </rules>
+                </configuration>
+              </execution>
+              <execution>
+                <id>bytecode</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
                     <!-- No shipped library may need a newer Java than the product. -->
                     <enforceBytecodeVersion>
                       <maxJdkVersion>${maven.compiler.release}</maxJdkVersion>
