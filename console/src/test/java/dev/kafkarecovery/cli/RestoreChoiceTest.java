@@ -38,6 +38,8 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which salvaged records a restore writes, and what it says about the others. */
 final class RestoreChoiceTest extends RestoreFixture {
@@ -342,6 +344,25 @@ final class RestoreChoiceTest extends RestoreFixture {
 
     assertThat(incident.produce("--skip-possibly-resent").out())
         .contains("Produced 2 of 2", "1 resent by their producer");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"first, ''", "second, +1"})
+  void a_record_with_other_headers_is_no_certain_retry(String eventId, String restored) {
+    incident.lose(vote(0, 0, "first"));
+    incident.leaderGets(vote(9, 1, eventId));
+
+    incident.rig.tools.verb("restore @saved --with-possibly-resent --yes");
+
+    assertThat(incident.restored()).isEqualTo(restored);
+  }
+
+  private static MemoryRecords vote(int leaderEpoch, int producerEpoch, String eventId) {
+    Header[] headers = {new RecordHeader("id", Utils.utf8(eventId))};
+    SimpleRecord vote =
+        new SimpleRecord(RestoreRig.WRITTEN_MS, Utils.utf8("k"), Utils.utf8("+1"), headers);
+    return MemoryRecords.withIdempotentRecords(
+        10L, Compression.NONE, 7, (short) producerEpoch, 0, leaderEpoch, vote);
   }
 
   @Test

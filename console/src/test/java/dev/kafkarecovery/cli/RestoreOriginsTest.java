@@ -161,7 +161,8 @@ final class RestoreOriginsTest extends RestoreFixture {
                 OffsetSet.EMPTY,
                 OffsetSet.EMPTY,
                 Set.of(),
-                Map.of()),
+                Map.of(),
+                Set.of()),
             List.of(),
             List.of(),
             /* dismissed= */ false);

@@ -4,6 +4,7 @@ import dev.kafkarecovery.check.CheckInput;
 import dev.kafkarecovery.check.FindingList;
 import dev.kafkarecovery.check.OfflineBrokers;
 import dev.kafkarecovery.check.replicas.FlawedReplicaCheck;
+import dev.kafkarecovery.check.transactions.DoubtfulTransactions;
 import dev.kafkarecovery.check.transactions.OpenTransactionReader;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterException;
@@ -21,6 +22,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.common.BackgroundTask;
 import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.journal.IncidentHistory;
+import dev.kafkarecovery.journal.repairs.BlockingTransaction;
 import dev.kafkarecovery.operation.ElectionSearch;
 import dev.kafkarecovery.operation.LedgerUpdate;
 import dev.kafkarecovery.operation.RecoveryContext;
@@ -111,6 +113,13 @@ final class CheckInputReader {
                     .run(seen, health, search.searched(), found::notJournalled),
                 health,
                 found);
+    List<BlockingTransaction> open =
+        transactions.judge(producers, incident.repairs(), salvaged(incident));
+    incident =
+        context.withEvents(
+            incident,
+            DoubtfulTransactions.news(health, incident, open, salvaged(incident)),
+            found::notJournalled);
     UnsavedRecords unsaved = comparison.compare(incident, found::notJournalled);
     Set<Integer> lost =
         incident.declarations(health.cluster()).lostBrokers(health.cluster(), stopped);
@@ -130,7 +139,7 @@ final class CheckInputReader {
         salvaged(incident),
         groups,
         producers,
-        transactions.judge(producers, incident.repairs(), salvaged(incident)),
+        open,
         offline,
         search.searched(),
         traces.storage());

@@ -52,7 +52,10 @@ public record OpenTransaction(
   }
 
   /** What tells it from every other transaction. */
-  public record Key(TopicPartition id, long producerId, long startOffset) {}
+  public record Key(TopicPartition id, long producerId, long startOffset) {
+    /** The start offset of a transaction that is known only from its coordinator's log. */
+    public static final long NO_OFFSET = -1;
+  }
 
   public Key key() {
     return new Key(id, producerId, startOffset);
@@ -60,6 +63,20 @@ public record OpenTransaction(
 
   public Optional<Coordinated> coordinated() {
     return coordinator.asOptional().flatMap(found -> found);
+  }
+
+  /**
+   * Whether its coordinator has aborted this very transaction. The coordinator keeps only a
+   * producer's last one, which is another if it began after the last record or has a later epoch.
+   */
+  public boolean knownAborted() {
+    if (coordinated().isEmpty()) {
+      return false;
+    }
+    Coordinated last = coordinated().get();
+    boolean sameEpoch =
+        last.producerEpoch() == producerEpoch || last.producerEpoch() == producerEpoch + 1;
+    return last.state().equals("CompleteAbort") && sameEpoch && last.startedMs() <= lastWriteMs;
   }
 
   public OpenTransaction with(Observed<Optional<Coordinated>> found) {

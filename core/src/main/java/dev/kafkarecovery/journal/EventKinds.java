@@ -37,6 +37,7 @@ final class EventKinds {
         || event instanceof IncidentEvent.Emptied
         || event instanceof IncidentEvent.MetadataOlder
         || event instanceof IncidentEvent.TransactionsSeen
+        || event instanceof IncidentEvent.TransactionsInDoubt
         || event instanceof IncidentEvent.FilesMissing
         || event instanceof IncidentEvent.Declared
         || event instanceof IncidentEvent.DiskSupplied

@@ -8,6 +8,7 @@ import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.cluster.EmptiedLog;
 import dev.kafkarecovery.cluster.FlawedReplica;
 import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.cluster.OpenTransaction;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.cluster.Uptimes;
 import dev.kafkarecovery.common.Chunks;
@@ -78,6 +79,7 @@ import java.util.TreeMap;
   @JsonSubTypes.Type(name = "metadata-older", value = IncidentEvent.MetadataOlder.class),
   @JsonSubTypes.Type(name = "suspected", value = IncidentEvent.ElectionsSuspected.class),
   @JsonSubTypes.Type(name = "transactional", value = IncidentEvent.TransactionsSeen.class),
+  @JsonSubTypes.Type(name = "in-doubt", value = IncidentEvent.TransactionsInDoubt.class),
   @JsonSubTypes.Type(name = "whole-logs", value = IncidentEvent.WholeLogsSaved.class),
   @JsonSubTypes.Type(name = "quorum", value = IncidentEvent.QuorumSeen.class),
   @JsonSubTypes.Type(name = "quorum-rebuilt", value = IncidentEvent.QuorumRebuilt.class),
@@ -130,6 +132,9 @@ public sealed interface IncidentEvent {
 
   /** Partitions of the incident whose leaders know a transactional producer. */
   record TransactionsSeen(List<TopicPartition> partitions) implements IncidentEvent {}
+
+  /** Transactions that may have been committed without a marker. Replaces the last such event. */
+  record TransactionsInDoubt(List<OpenTransaction.Key> transactions) implements IncidentEvent {}
 
   /** The unclean elections that no source has proven or ruled out. Replaces the last such event. */
   record ElectionsSuspected(List<Suspicion> open) implements IncidentEvent {

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.journal;
 
+import dev.kafkarecovery.cluster.OpenTransaction;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.IncidentEvent.ElectionsSuspected.Suspicion;
 import dev.kafkarecovery.journal.IncidentEvent.LeaderVerified;
@@ -32,6 +33,7 @@ public final class LossHints {
 
   private final FlawedReplicas flawed = new FlawedReplicas();
   private final Set<TopicPartition> transactional = new HashSet<>();
+  private Map<TopicPartition, List<OpenTransaction.Key>> inDoubt = Map.of();
 
   /** By node, the partitions on its disk that the cluster lacks. */
   private final Map<Integer, List<TopicPartition>> aheadOfControllers = new HashMap<>();
@@ -50,6 +52,9 @@ public final class LossHints {
       suspected = elections.open().stream().collect(Collectors.groupingBy(Suspicion::id));
     } else if (event instanceof IncidentEvent.TransactionsSeen seen) {
       transactional.addAll(seen.partitions());
+    } else if (event instanceof IncidentEvent.TransactionsInDoubt doubts) {
+      inDoubt =
+          doubts.transactions().stream().collect(Collectors.groupingBy(OpenTransaction.Key::id));
     } else if (event instanceof IncidentEvent.MetadataOlder older) {
       aheadOfControllers.remove(older.node());
       if (older.shown()) {
@@ -83,6 +88,7 @@ public final class LossHints {
     aheadOfControllers.clear();
     startedAhead.clear();
     transactional.clear();
+    inDoubt = Map.of();
     wholeLogs.values().removeIf(log -> !log.at().isAfter(before));
   }
 
@@ -97,6 +103,18 @@ public final class LossHints {
 
   public boolean transactional(TopicPartition id) {
     return transactional.contains(id);
+  }
+
+  /** Returns the transactions that may have been committed without a marker. */
+  public Set<OpenTransaction.Key> inDoubt() {
+    return inDoubt.values().stream().flatMap(List::stream).collect(Collectors.toSet());
+  }
+
+  /** Returns the producers of a partition's transactions that are {@link #inDoubt}. */
+  Set<Long> producersInDoubt(TopicPartition id) {
+    return inDoubt.getOrDefault(id, List.of()).stream()
+        .map(OpenTransaction.Key::producerId)
+        .collect(Collectors.toSet());
   }
 
   public boolean aheadOfControllers(int node) {
@@ -119,6 +137,9 @@ public final class LossHints {
     if (!startedAhead.isEmpty() || !aheadOfControllers.isEmpty()) {
       causes.add(UnknownLoss.Cause.METADATA_OLDER);
     }
+    if (inDoubt.containsKey(id)) {
+      causes.add(UnknownLoss.Cause.TRANSACTION_CUT);
+    }
     if (wholeLogs.containsKey(id)) {
       causes.add(UnknownLoss.Cause.WHOLE_LOGS_NOT_COMPARED);
     }
@@ -137,6 +158,7 @@ public final class LossHints {
     ids.addAll(wholeLogs.keySet());
     flawed.all().forEach(flaw -> ids.add(flaw.id()));
     ids.addAll(suspected.keySet());
+    ids.addAll(inDoubt.keySet());
     aheadOfControllers.values().forEach(ids::addAll);
     startedAhead.values().forEach(ids::addAll);
     return ids;

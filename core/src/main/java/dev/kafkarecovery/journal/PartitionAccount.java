@@ -519,11 +519,12 @@ final class PartitionAccount {
     if (unknown.isEmpty() && known.isEmpty() && onlyCommitShowsLoss()) {
       addUnknown(UnknownLoss.Cause.LAST_LEADER_UNKNOWN, Set.of());
     }
-    history.observations().hints().causes(id).forEach(cause -> addUnknown(cause, Set.of()));
+    Set<UnknownLoss.Cause> causes = history.observations().hints().causes(id);
     if (mayHaveLostMarker()) {
-      addUnknown(UnknownLoss.Cause.TRANSACTION_CUT, Set.of());
+      causes.add(UnknownLoss.Cause.TRANSACTION_CUT);
       flags.add(RecordTotals.Flag.ABORT_CUT);
     }
+    causes.forEach(cause -> addUnknown(cause, Set.of()));
     if (history.observations().recreated(id) && !saved.isEmpty()) {
       addUnknown(UnknownLoss.Cause.NOT_COUNTED, Set.of());
     }

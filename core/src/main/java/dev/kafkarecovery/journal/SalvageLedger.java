@@ -314,7 +314,8 @@ public final class SalvageLedger {
         statuses.ledger().flawsOfLeaders(),
         ambiguous ? OffsetSet.EMPTY : statuses.ledger().mayBePurged(),
         account.unreadOutages(),
-        ambiguous ? Map.of() : statuses.ledger().emptiedAt());
+        ambiguous ? Map.of() : statuses.ledger().emptiedAt(),
+        history.observations().hints().producersInDoubt(id));
   }
 
   /**

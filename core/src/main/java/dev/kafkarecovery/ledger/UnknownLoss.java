@@ -27,7 +27,7 @@ public record UnknownLoss(Cause cause, Set<String> topics, Set<Integer> brokers)
     NOT_COMPARABLE,
     /** No log shows what a change of leader has truncated. */
     NOT_COUNTED,
-    /** A transaction was left open, and its commit marker may be among the lost offsets. */
+    /** A transaction may have been committed, and its marker truncated or never written. */
     TRANSACTION_CUT,
     /**
      * The live logs of these brokers have a corrupt batch, or a hole that no restore has filled

@@ -18,6 +18,7 @@ import java.util.Set;
  * @param mayBePurged records that the in-sync replicas had deleted, or may have
  * @param unreadOutages the leader epochs of the outages at which an unread log may have had more
  * @param emptiedAt the offsets at which logs were empty, each with a leader epoch of that time
+ * @param producersInDoubt those with a transaction that may have been committed without a marker
  */
 public record KnownRecords(
     OffsetSet current,
@@ -27,7 +28,8 @@ public record KnownRecords(
     OffsetSet holes,
     OffsetSet mayBePurged,
     Set<Integer> unreadOutages,
-    Map<Long, Integer> emptiedAt) {
+    Map<Long, Integer> emptiedAt,
+    Set<Long> producersInDoubt) {
   public static final KnownRecords NONE =
       new KnownRecords(
           OffsetSet.EMPTY,
@@ -37,7 +39,8 @@ public record KnownRecords(
           OffsetSet.EMPTY,
           OffsetSet.EMPTY,
           Set.of(),
-          Map.of());
+          Map.of(),
+          Set.of());
 
   /**
    * Whether a leader's log begins behind a record without having deleted it, because an emptied log

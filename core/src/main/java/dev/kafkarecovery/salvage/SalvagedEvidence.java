@@ -39,6 +39,7 @@ public final class SalvagedEvidence {
   private final Map<OpenTransaction.Key, Optional<Marker>> markers = new HashMap<>();
   private final Map<TopicPartition, Map<String, Map<TopicPartition, Long>>> commits =
       new HashMap<>();
+  private final Map<TopicPartition, List<OpenTransaction.Key>> unfinished = new HashMap<>();
 
   public SalvagedEvidence(Collection<Path> directories) {
     for (Path directory : directories) {
@@ -55,11 +56,11 @@ public final class SalvagedEvidence {
   }
 
   /** The first marker of this producer after the transaction's start, if all replicas agree. */
-  public Optional<Marker> marker(OpenTransaction open, String topicId) {
-    return markers.computeIfAbsent(open.key(), key -> findMarker(open, topicId));
+  public Optional<Marker> marker(OpenTransaction.Key open, String topicId) {
+    return markers.computeIfAbsent(open, key -> findMarker(open, topicId));
   }
 
-  private Optional<Marker> findMarker(OpenTransaction open, String topicId) {
+  private Optional<Marker> findMarker(OpenTransaction.Key open, String topicId) {
     Set<Marker> found = new HashSet<>();
     for (Source source : sources.getOrDefault(open.id(), List.of())) {
       TruncatedRange range = source.saved().range();
@@ -103,6 +104,26 @@ public final class SalvagedEvidence {
             return true;
           });
       saved.addTo(found);
+    }
+    return found;
+  }
+
+  /** The commits whose last state in a saved range of {@code __transaction_state} is unfinished. */
+  public List<OpenTransaction.Key> unfinishedCommits(TopicPartition id) {
+    return unfinished.computeIfAbsent(id, this::readUnfinishedCommits);
+  }
+
+  private List<OpenTransaction.Key> readUnfinishedCommits(TopicPartition id) {
+    List<OpenTransaction.Key> found = new ArrayList<>();
+    for (Source source : sources.getOrDefault(id, List.of())) {
+      SavedTransactionStates saved = new SavedTransactionStates();
+      scan(
+          source,
+          batch -> {
+            saved.take(batch);
+            return true;
+          });
+      found.addAll(saved.unfinishedCommits());
     }
     return found;
   }

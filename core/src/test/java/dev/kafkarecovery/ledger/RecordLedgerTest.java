@@ -162,7 +162,8 @@ final class RecordLedgerTest {
   void a_purge_covers_the_epochs_that_it_has_removed_from_the_log() {
     OffsetSet none = OffsetSet.EMPTY;
     KnownRecords known =
-        new KnownRecords(none, none, none, none, none, OffsetSet.of(2, 0, 30), Set.of(), Map.of());
+        new KnownRecords(
+            none, none, none, none, none, OffsetSet.of(2, 0, 30), Set.of(), Map.of(), Set.of());
 
     assertThat(
             List.of(known.mayBePurged(1, 29), known.mayBePurged(1, 30), known.mayBePurged(3, 29)))

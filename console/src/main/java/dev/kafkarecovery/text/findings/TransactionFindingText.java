@@ -59,7 +59,7 @@ final class TransactionFindingText {
   private static Description hanging(Finding<BlockingTransaction> finding, Findings all) {
     return new Description(
         "read_committed is blocked",
-        "Their end markers are missing, and their producers have finished with them.",
+        "The end markers are missing, and the producers have finished. Keep them stopped: a producer's next commit or abort also decides about these records.",
         lines(finding, all));
   }
 
@@ -101,8 +101,8 @@ final class TransactionFindingText {
               .formatted(epochs.name(), epochs.coordinator().producerEpoch(), epochs.newest()));
     }
     return new Description(
-        "their producers fail",
-        "Their coordinators hand out producer epochs that partitions have passed, so their producers fail with InvalidProducerEpochException. Fencing raises the epoch, and loses no committed record.",
+        "writes fail, or are dropped",
+        "Their coordinators hand out producer epochs that partitions have passed, so their producers fail with InvalidProducerEpochException. One that restarts can get an epoch again, and its writes are then acknowledged and dropped as duplicates, so keep them stopped until the repair. Fencing raises the epoch, and loses no committed record.",
         lines);
   }
 

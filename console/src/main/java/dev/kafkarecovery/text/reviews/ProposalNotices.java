@@ -4,6 +4,7 @@ import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.cluster.AffectedClients;
+import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.PartitionState;
@@ -263,6 +264,17 @@ public final class ProposalNotices {
                   .formatted(
                       Words.few(Words.byTopic(emptied)), ExternalElectionText.COMMITS_DESTROYED),
               emptied));
+    }
+    List<TopicPartition> setBack =
+        ids(election ->
+            election.id().topic().equals(ClusterHealth.TRANSACTIONS) && !election.losesNothing());
+    if (!setBack.isEmpty()) {
+      notices.add(
+          new Notice(
+              "Stop transactional producers first",
+              "Transaction coordinators may be set back in %s. Keep transactional producers stopped until a check finds nothing about them: one that restarts can get an epoch again, and its writes are then acknowledged and dropped. A transaction that was committed before its markers were written is aborted. A check names its topics only if these records are saved."
+                  .formatted(Words.few(setBack.stream().map(TopicPartition::toString).toList())),
+              setBack));
     }
     List<TopicPartition> blocked = proposal.belowMinIsr();
     if (!blocked.isEmpty()) {

@@ -130,7 +130,7 @@ final class RepairReviewText {
           "THESE TRANSACTIONS MAY BE LIVE. Continue only if their producers are gone: one that is still running fails, or loses these records.");
     }
     warnings.add(
-        "An abort cannot be undone. If a transaction had been committed, read_committed consumers never see its records in these partitions, but do see those in others.");
+        "An abort cannot be undone. If a transaction had been committed, read_committed consumers never see its records in these partitions, but do see those in others. To keep such records, copy them first with a read_uncommitted consumer.");
     return new RepairReview(
         transactions,
         (transactions.mayBeLive() ? "Fence and abort " : "Abort ")

@@ -93,7 +93,7 @@ public record OpenTransactionReader(RecoveryContext context, ClusterHealth healt
       }
       judged.add(
           BlockingTransaction.of(
-              transaction, age, salvaged.marker(transaction, partition.topicId())));
+              transaction, age, salvaged.marker(transaction.key(), partition.topicId())));
     }
     return judged;
   }

@@ -60,6 +60,7 @@ public final class TransactionCheck implements Check {
   public void run(CheckInput evidence, FindingList found) {
     ClusterHealth health = evidence.health();
     addUnread(evidence, found);
+    addSkippedMarkers(evidence, found);
     List<BlockingTransaction> hanging = new ArrayList<>();
     List<BlockingTransaction> open = new ArrayList<>();
     List<BlockingTransaction> longRunning = new ArrayList<>();
@@ -117,6 +118,21 @@ public final class TransactionCheck implements Check {
       found.limit(
           "Not checked (%s): the producers of".formatted(causes.get(stable.get(0))), stable);
     }
+  }
+
+  /**
+   * Once its producer has ended the next transaction, no answer shows that a marker was skipped.
+   */
+  private static void addSkippedMarkers(CheckInput evidence, FindingList found) {
+    List<TopicPartition> wereOffline = new ArrayList<>();
+    for (TopicPartition id : new TreeSet<>(evidence.producers().used())) {
+      if (evidence.incident().hadLeaderSince(id)) {
+        wereOffline.add(id);
+      }
+    }
+    found.limit(
+        "Not checked: whether a producer's later abort hid a transaction that it had committed during the outage, since Kafka 4.4 skips that marker, in",
+        wereOffline);
   }
 
   private static Set<String> names(List<BlockingTransaction> transactions) {

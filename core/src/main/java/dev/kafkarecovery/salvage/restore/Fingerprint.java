@@ -20,10 +20,14 @@ record Fingerprint(long high, long low) {
         SpillMap.mix(low, ((long) record.producerEpoch() << Integer.SIZE) + record.sequence()));
   }
 
-  /** The same content with the record's producer ID and timestamp. */
+  /** Adds all that a producer's own retry keeps: its ID, the timestamp and the headers. */
   Fingerprint createdAs(SalvagedRecord record) {
-    return new Fingerprint(
-        SpillMap.mix(~high, record.producerId()), SpillMap.mix(low, record.timestampMs()));
+    long created = SpillMap.mix(~high, record.producerId());
+    for (SalvagedRecord.Header header : record.headers()) {
+      created =
+          SpillMap.mix(SpillMap.mix(created, header.key().hashCode()), checksum(header.value()));
+    }
+    return new Fingerprint(created, SpillMap.mix(low, record.timestampMs()));
   }
 
   /** The same content with the record's timestamp, whoever produced it. */

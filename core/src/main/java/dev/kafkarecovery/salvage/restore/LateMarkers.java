@@ -34,6 +34,9 @@ final class LateMarkers {
 
   private final Set<RangeOutline> inSync = new HashSet<>();
 
+  /** The producers whose abort on the leader may have ended a committed transaction. */
+  private final Set<Long> inDoubt;
+
   /** For each leader epoch that is not passed yet, the range that has most of it. */
   private final TreeMap<Integer, RangeOutline> ahead = new TreeMap<>();
 
@@ -47,6 +50,7 @@ final class LateMarkers {
    * @param home the source of the ranges; empty if there are none
    */
   LateMarkers(List<RangeOutline> ranges, Optional<RestoreTask.Source> home) {
+    inDoubt = home.map(source -> source.known().producersInDoubt()).orElse(Set.of());
     NavigableSet<Integer> outages =
         home.map(RestoreTask.Source::lossyOutages).orElseGet(TreeSet::new);
     ranges.stream().filter(range -> home.orElseThrow().inSync(range)).forEach(inSync::add);
@@ -81,7 +85,15 @@ final class LateMarkers {
         shorter.unfinishedAfter(epoch).forEach(open::putIfAbsent);
       }
     }
-    follow(batch);
+    boolean doubtfulAbort =
+        batch.isControlBatch()
+            && inDoubt.contains(batch.producerId())
+            && TransactionOutcomes.marker(batch) == Kind.ABORT_MARKER;
+    if (doubtfulAbort) {
+      open.remove(batch.producerId());
+    } else {
+      follow(batch);
+    }
   }
 
   /** Takes the saved batches that were written before this epoch. */

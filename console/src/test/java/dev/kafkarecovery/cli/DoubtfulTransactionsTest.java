@@ -1,0 +1,171 @@
+package dev.kafkarecovery.cli;
+
+import static dev.kafkarecovery.cli.RestoreRig.PAY;
+import static dev.kafkarecovery.cli.RestoreRig.marker;
+import static dev.kafkarecovery.cli.RestoreRig.pay;
+import static dev.kafkarecovery.cli.RestoreRig.transactional;
+import static dev.kafkarecovery.fake.Partitions.partition;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.LogChunk;
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.OpenTransaction;
+import dev.kafkarecovery.cluster.OpenTransaction.Coordinated;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Committed transactions that an abort can hide, although none of their records is truncated. */
+final class DoubtfulTransactionsTest extends RestoreFixture {
+  /** A TransactionLogValue of each version, with "pay" 0 and "audit" 1, and %s for its state. */
+  private static final List<String> STATES =
+      List.of(
+          "0000 0000000000000007 0001 0000ea60 %s 00000002"
+              + " 0003 706179 00000001 00000000 0005 6175646974 00000001 00000001",
+          "0001 0000000000000007 0001 0000ea60 %s 03"
+              + " 04 706179 02 00000000 01 09 02 abcd 06 6175646974 02 00000001 00");
+
+  private Rig.Run verb(String command) {
+    return incident.rig.tools.verb(command);
+  }
+
+  private List<String> topicsInDoubt() {
+    List<String> topics = new ArrayList<>();
+    for (JsonNode unknown : verb("check --output json").tree().at("/netResult/unknown")) {
+      if (unknown.get("cause").asText().equals("TRANSACTION_CUT")) {
+        unknown.get("topics").forEach(topic -> topics.add(topic.asText()));
+      }
+    }
+    return topics;
+  }
+
+  /** Producer 7 has a transaction of epoch 3 open since offset 8, last written at 1,000 ms. */
+  private void hang(String state, int epoch, long startedMs) {
+    Coordinated last =
+        new Coordinated("app", state, epoch, startedMs, 60_000, Set.of(), /* stuck= */ false);
+    incident
+        .rig
+        .cluster
+        .repairs()
+        .open
+        .add(new OpenTransaction(PAY, 7, 3, 0, 8, 1_000, Observed.known(Optional.of(last))));
+  }
+
+  private void returnWithoutLoss() {
+    incident.rig.cluster.put(pay().alive(1, "0:10").onDisk(3, "0:10").isr(3));
+    verb("check");
+    incident.rig.cluster.put(
+        pay().alive(1, "0:10").alive(3, "0:10").leader(3).isr(1, 3).passedOn(2));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "CompleteCommit, 4, 900, true",
+    "CompleteAbort, 4, 900, false",
+    "CompleteAbort, 3, 900, false",
+    "CompleteAbort, 4, 1100, true",
+    "CompleteAbort, 5, 900, true"
+  })
+  void a_hanging_transaction_stays_in_doubt_whoever_ends_it_unless_it_was_aborted(
+      String state, int epoch, long startedMs, boolean inDoubt) {
+    returnWithoutLoss();
+    hang(state, epoch, startedMs);
+    verb("check");
+    incident.rig.cluster.repairs().open.clear();
+
+    assertThat(topicsInDoubt()).isEqualTo(inDoubt ? List.of("pay") : List.of());
+  }
+
+  @Test
+  void a_marker_that_is_saved_later_ends_the_doubt() {
+    incident.rig.cluster.put(pay().alive(1, "0:10").dead(3).isr(3));
+    verb("elect --all-offline-partitions --yes");
+    hang("CompleteCommit", 4, 900);
+    verb("repair transactions --yes");
+    assertThat(topicsInDoubt()).containsExactly("pay");
+
+    incident.leaveRecordsOnDisk();
+    MemoryRecords commit = marker(0, 10, 7, ControlRecordType.COMMIT);
+    incident.rig.cluster.put(pay().alive(1, "0:10").onDisk(3, "0:11").leader(1).isr(1));
+    serve(commit, 11);
+    verb("save @saved --log-dirs @disk");
+
+    assertThat(topicsInDoubt()).isEmpty();
+  }
+
+  private void serve(MemoryRecords batch, long end) {
+    incident.rig.cluster.logs((id, broker, offset, bytes) ->
+        Observed.known(
+            new LogChunk(offset < end ? batch.buffer() : ByteBuffer.allocate(0), 0, end)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"CompleteCommit, a", "CompleteAbort, ''"})
+  void the_abort_of_a_doubtful_transaction_does_not_decide_its_saved_records(
+      String state, String restored) {
+    incident.lose(transactional(0, 10, 7, "a"));
+    hang(state, 4, 900);
+    verb("repair transactions --yes");
+    incident.leaderGets(marker(9, 10, 7, ControlRecordType.ABORT));
+
+    verb("restore @saved --with-open-transactions --yes");
+
+    assertThat(incident.restored()).isEqualTo(restored);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 01 02, true", "1, 01 02, true", "1, 02 04, false", "0, 01 03, false"})
+  void a_truncated_commit_is_in_doubt_until_its_markers_were_written(
+      int version, String states, boolean inDoubt) {
+    List<SimpleRecord> records = new ArrayList<>();
+    for (String state : states.split(" ", -1)) {
+      String value = STATES.get(version).formatted(state).replace(" ", "");
+      records.add(new SimpleRecord(new byte[] {0, 0, 0, 1, 'a'}, HexFormat.of().parseHex(value)));
+    }
+    serve(
+        MemoryRecords.withRecords(10L, Compression.NONE, 0, records.toArray(SimpleRecord[]::new)),
+        12);
+    incident.rig.cluster.put(
+        partition(ClusterHealth.TRANSACTIONS, 0).alive(1, "0:10").onDisk(3, "0:12").isr(3));
+    verb("elect --all-offline-partitions --yes --salvage-dir @saved");
+
+    assertThat(topicsInDoubt()).isEqualTo(inDoubt ? List.of("audit", "pay") : List.of());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {10, 12})
+  void the_review_asks_to_stop_producers_only_if_a_coordinator_is_set_back(int end) {
+    incident.rig.cluster.put(
+        partition(ClusterHealth.TRANSACTIONS, 0).alive(1, "0:10").onDisk(3, "0:" + end).isr(3));
+
+    Rig.Run review = verb("elect --all-offline-partitions --dry-run");
+
+    assertThat((review.out() + review.err()).contains("transactional producers"))
+        .isEqualTo(end > 10);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void a_check_says_that_markers_may_be_skipped_only_after_an_outage(boolean outage) {
+    incident.rig.cluster.repairs().transactional.add(PAY);
+    incident.rig.cluster.put(pay().alive(1, "0:10").leader(1).isr(1));
+    if (outage) {
+      returnWithoutLoss();
+    }
+
+    assertThat(verb("check").out().contains("marker")).isEqualTo(outage);
+  }
+}
