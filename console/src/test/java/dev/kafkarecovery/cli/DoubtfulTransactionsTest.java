@@ -13,7 +13,9 @@ import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.OpenTransaction;
 import dev.kafkarecovery.cluster.OpenTransaction.Coordinated;
+import dev.kafkarecovery.cluster.TopicPartition;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -23,7 +25,6 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -52,16 +53,21 @@ final class DoubtfulTransactionsTest extends RestoreFixture {
     return topics;
   }
 
-  /** Producer 7 has a transaction of epoch 3 open since offset 8, last written at 1,000 ms. */
   private void hang(String state, int epoch, long startedMs) {
+    hang(state, epoch, startedMs, 1_000);
+  }
+
+  /** Producer 7 has a transaction of epoch 3 open since offset 8. */
+  private void hang(String state, int epoch, long startedMs, long lastWriteMs) {
+    Set<TopicPartition> partitions = state.equals("Ongoing") ? Set.of(PAY) : Set.of();
     Coordinated last =
-        new Coordinated("app", state, epoch, startedMs, 60_000, Set.of(), /* stuck= */ false);
+        new Coordinated("app", state, epoch, startedMs, 60_000, partitions, /* stuck= */ false);
     incident
         .rig
         .cluster
         .repairs()
         .open
-        .add(new OpenTransaction(PAY, 7, 3, 0, 8, 1_000, Observed.known(Optional.of(last))));
+        .add(new OpenTransaction(PAY, 7, 3, 0, 8, lastWriteMs, Observed.known(Optional.of(last))));
   }
 
   private void returnWithoutLoss() {
@@ -75,7 +81,7 @@ final class DoubtfulTransactionsTest extends RestoreFixture {
   @CsvSource({
     "CompleteCommit, 4, 900, true",
     "CompleteAbort, 4, 900, false",
-    "CompleteAbort, 3, 900, false",
+    "CompleteAbort, 3, 900, true",
     "CompleteAbort, 4, 1100, true",
     "CompleteAbort, 5, 900, true"
   })
@@ -89,8 +95,49 @@ final class DoubtfulTransactionsTest extends RestoreFixture {
     assertThat(topicsInDoubt()).isEqualTo(inDoubt ? List.of("pay") : List.of());
   }
 
-  @Test
-  void a_marker_that_is_saved_later_ends_the_doubt() {
+  @ParameterizedTest
+  @CsvSource({"3, 900, 10, false", "4, 900, 10, true", "3, 1100, 10, true", "3, 900, 12, true"})
+  void an_ongoing_transaction_is_in_doubt_if_it_may_be_a_later_one_or_the_coordinator_is_set_back(
+      int epoch, long startedMs, int endOfStates, boolean inDoubt) {
+    incident.rig.cluster.put(
+        pay().alive(1, "0:10").onDisk(3, "0:10").isr(3),
+        partition(ClusterHealth.TRANSACTIONS, 0)
+            .alive(1, "0:10")
+            .onDisk(3, "0:" + endOfStates)
+            .isr(3));
+    verb("elect --all-offline-partitions --yes --salvage-dir none");
+    hang("Ongoing", epoch, startedMs);
+
+    assertThat(topicsInDoubt()).isEqualTo(inDoubt ? List.of("pay") : List.of());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"120, true", "5, false"})
+  void a_transaction_that_began_after_its_last_record_is_in_doubt_once_it_lingers_after_an_outage(
+      int ageSeconds, boolean inDoubt) {
+    returnWithoutLoss();
+    long now = RestoreRig.WRITTEN_MS + Duration.ofHours(1).toMillis();
+    long startedMs = now - Duration.ofSeconds(ageSeconds).toMillis();
+    hang("Ongoing", 3, startedMs, startedMs - 1);
+
+    assertThat(topicsInDoubt()).isEqualTo(inDoubt ? List.of("pay") : List.of());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"CompleteCommit, true", "CompleteAbort, false"})
+  void the_review_of_an_abort_offers_another_way_only_after_a_commit(String state, boolean offers) {
+    returnWithoutLoss();
+    hang(state, 4, 900);
+
+    Rig.Run review = verb("repair transactions --dry-run");
+
+    assertThat((review.out() + review.err()).contains("do not abort")).isEqualTo(offers);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"COMMIT, 0, false", "ABORT, 0, false", "ABORT, 99, true"})
+  void a_marker_that_is_saved_later_ends_the_doubt_unless_it_is_an_abort_since_then(
+      ControlRecordType type, int leaderEpoch, boolean inDoubt) {
     incident.rig.cluster.put(pay().alive(1, "0:10").dead(3).isr(3));
     verb("elect --all-offline-partitions --yes");
     hang("CompleteCommit", 4, 900);
@@ -98,12 +145,16 @@ final class DoubtfulTransactionsTest extends RestoreFixture {
     assertThat(topicsInDoubt()).containsExactly("pay");
 
     incident.leaveRecordsOnDisk();
-    MemoryRecords commit = marker(0, 10, 7, ControlRecordType.COMMIT);
-    incident.rig.cluster.put(pay().alive(1, "0:10").onDisk(3, "0:11").leader(1).isr(1));
-    serve(commit, 11);
+    incident.rig.cluster.put(
+        pay()
+            .alive(1, "0:10")
+            .onDisk(3, leaderEpoch == 0 ? "0:11" : "0:10 99:11")
+            .leader(1)
+            .isr(1));
+    serve(marker(leaderEpoch, 10, 7, type), 11);
     verb("save @saved --log-dirs @disk");
 
-    assertThat(topicsInDoubt()).isEmpty();
+    assertThat(topicsInDoubt()).isEqualTo(inDoubt ? List.of("pay") : List.of());
   }
 
   private void serve(MemoryRecords batch, long end) {
@@ -167,5 +218,21 @@ final class DoubtfulTransactionsTest extends RestoreFixture {
     }
 
     assertThat(verb("check").out().contains("marker")).isEqualTo(outage);
+    assertThat(verb("report").out().contains("marker")).isEqualTo(outage);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, a", "0, ''"})
+  void a_commit_of_another_session_with_the_same_epoch_does_not_end_a_saved_transaction(
+      int sequence, String restored) {
+    incident.lose(transactional(0, 10, 7, "a"));
+    incident.leaderGets(
+        MemoryRecords.withTransactionalRecords(
+            10L, Compression.NONE, 7, (short) 0, sequence, 9, RestoreRig.records("b")),
+        marker(9, 11, 7, ControlRecordType.COMMIT));
+
+    verb("restore @saved --yes");
+
+    assertThat(incident.restored()).isEqualTo(restored);
   }
 }

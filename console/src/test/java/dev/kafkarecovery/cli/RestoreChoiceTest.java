@@ -347,10 +347,11 @@ final class RestoreChoiceTest extends RestoreFixture {
   }
 
   @ParameterizedTest
-  @CsvSource({"first, ''", "second, +1"})
-  void a_record_with_other_headers_is_no_certain_retry(String eventId, String restored) {
+  @CsvSource({"1, first, ''", "1, second, +1", "0, first, ''", "0, second, +1"})
+  void a_record_with_other_headers_is_no_certain_retry(
+      int producerEpoch, String eventId, String restored) {
     incident.lose(vote(0, 0, "first"));
-    incident.leaderGets(vote(9, 1, eventId));
+    incident.leaderGets(vote(9, producerEpoch, eventId));
 
     incident.rig.tools.verb("restore @saved --with-possibly-resent --yes");
 
@@ -384,7 +385,9 @@ final class RestoreChoiceTest extends RestoreFixture {
   @Test
   void transaction_that_is_still_running_is_waited_for() throws Exception {
     incident.lose(transactional(0, 10, 7, "a"));
-    incident.leaderGets(transactional(9, 10, 7, "b"));
+    incident.leaderGets(
+        MemoryRecords.withTransactionalRecords(
+            10L, Compression.NONE, 7, (short) 0, 1, 9, RestoreRig.records("b")));
 
     assertThat(incident.produce().err()).contains("is still running");
     assertThat(incident.restored()).isEmpty();

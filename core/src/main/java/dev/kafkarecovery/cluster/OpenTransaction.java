@@ -65,20 +65,6 @@ public record OpenTransaction(
     return coordinator.asOptional().flatMap(found -> found);
   }
 
-  /**
-   * Whether its coordinator has aborted this very transaction. The coordinator keeps only a
-   * producer's last one, which is another if it began after the last record or has a later epoch.
-   */
-  public boolean knownAborted() {
-    if (coordinated().isEmpty()) {
-      return false;
-    }
-    Coordinated last = coordinated().get();
-    boolean sameEpoch =
-        last.producerEpoch() == producerEpoch || last.producerEpoch() == producerEpoch + 1;
-    return last.state().equals("CompleteAbort") && sameEpoch && last.startedMs() <= lastWriteMs;
-  }
-
   public OpenTransaction with(Observed<Optional<Coordinated>> found) {
     return new OpenTransaction(
         id, producerId, producerEpoch, coordinatorEpoch, startOffset, lastWriteMs, found);

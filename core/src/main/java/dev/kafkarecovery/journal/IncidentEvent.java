@@ -134,7 +134,14 @@ public sealed interface IncidentEvent {
   record TransactionsSeen(List<TopicPartition> partitions) implements IncidentEvent {}
 
   /** Transactions that may have been committed without a marker. Replaces the last such event. */
-  record TransactionsInDoubt(List<OpenTransaction.Key> transactions) implements IncidentEvent {}
+  record TransactionsInDoubt(List<Doubt> doubts) implements IncidentEvent {
+    /**
+     * One transaction in one partition.
+     *
+     * @param leaderEpoch the partition's when the doubt arose; no abort since then settles it
+     */
+    public record Doubt(OpenTransaction.Key transaction, int leaderEpoch) {}
+  }
 
   /** The unclean elections that no source has proven or ruled out. Replaces the last such event. */
   record ElectionsSuspected(List<Suspicion> open) implements IncidentEvent {

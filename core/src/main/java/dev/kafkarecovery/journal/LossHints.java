@@ -1,9 +1,9 @@
 package dev.kafkarecovery.journal;
 
-import dev.kafkarecovery.cluster.OpenTransaction;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.IncidentEvent.ElectionsSuspected.Suspicion;
 import dev.kafkarecovery.journal.IncidentEvent.LeaderVerified;
+import dev.kafkarecovery.journal.IncidentEvent.TransactionsInDoubt.Doubt;
 import dev.kafkarecovery.ledger.UnknownLoss;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -33,7 +33,7 @@ public final class LossHints {
 
   private final FlawedReplicas flawed = new FlawedReplicas();
   private final Set<TopicPartition> transactional = new HashSet<>();
-  private Map<TopicPartition, List<OpenTransaction.Key>> inDoubt = Map.of();
+  private Map<TopicPartition, List<Doubt>> inDoubt = Map.of();
 
   /** By node, the partitions on its disk that the cluster lacks. */
   private final Map<Integer, List<TopicPartition>> aheadOfControllers = new HashMap<>();
@@ -52,9 +52,9 @@ public final class LossHints {
       suspected = elections.open().stream().collect(Collectors.groupingBy(Suspicion::id));
     } else if (event instanceof IncidentEvent.TransactionsSeen seen) {
       transactional.addAll(seen.partitions());
-    } else if (event instanceof IncidentEvent.TransactionsInDoubt doubts) {
+    } else if (event instanceof IncidentEvent.TransactionsInDoubt found) {
       inDoubt =
-          doubts.transactions().stream().collect(Collectors.groupingBy(OpenTransaction.Key::id));
+          found.doubts().stream().collect(Collectors.groupingBy(doubt -> doubt.transaction().id()));
     } else if (event instanceof IncidentEvent.MetadataOlder older) {
       aheadOfControllers.remove(older.node());
       if (older.shown()) {
@@ -106,14 +106,14 @@ public final class LossHints {
   }
 
   /** Returns the transactions that may have been committed without a marker. */
-  public Set<OpenTransaction.Key> inDoubt() {
+  public Set<Doubt> inDoubt() {
     return inDoubt.values().stream().flatMap(List::stream).collect(Collectors.toSet());
   }
 
   /** Returns the producers of a partition's transactions that are {@link #inDoubt}. */
   Set<Long> producersInDoubt(TopicPartition id) {
     return inDoubt.getOrDefault(id, List.of()).stream()
-        .map(OpenTransaction.Key::producerId)
+        .map(doubt -> doubt.transaction().producerId())
         .collect(Collectors.toSet());
   }
 

@@ -59,6 +59,8 @@ public record RecordTotals(
      * A leader may lack an abort marker, so that its producer's next commit covers those records.
      */
     ABORT_CUT,
+    /** Transactional producers use a partition that was offline, and Kafka may skip its markers. */
+    MARKERS_UNCHECKED,
     /** A restore may have written more. */
     INTERRUPTED,
     /**

@@ -11,6 +11,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -31,7 +32,12 @@ public final class SalvagedEvidence {
   private static final int PIECE_BYTES = 256 * 1024;
 
   /** The end of a transaction. */
-  public record Marker(boolean committed, int producerEpoch) {}
+  public record Marker(boolean committed, int producerEpoch, int leaderEpoch) {
+    /** A coordinator sends a marker again to a new leader, so the leader epochs can differ. */
+    private boolean sameEnd(Marker other) {
+      return committed == other.committed && producerEpoch == other.producerEpoch;
+    }
+  }
 
   private record Source(Path directory, SavedRange saved) {}
 
@@ -71,7 +77,8 @@ public final class SalvagedEvidence {
         scan(source, batch -> !takeMarker(batch, open.producerId(), found));
       }
     }
-    return found.size() == 1 ? found.stream().findFirst() : Optional.empty();
+    Optional<Marker> first = found.stream().min(Comparator.comparingInt(Marker::leaderEpoch));
+    return first.filter(marker -> found.stream().allMatch(marker::sameEnd));
   }
 
   /** False if the batch is no marker of this producer. */
@@ -80,7 +87,9 @@ public final class SalvagedEvidence {
       return false;
     }
     batch.ensureValid();
-    batch.forEach(record -> found.add(new Marker(isCommit(record), batch.producerEpoch())));
+    batch.forEach(record ->
+        found.add(
+            new Marker(isCommit(record), batch.producerEpoch(), batch.partitionLeaderEpoch())));
     return true;
   }
 

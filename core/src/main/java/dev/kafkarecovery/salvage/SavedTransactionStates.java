@@ -15,7 +15,7 @@ import org.apache.kafka.common.utils.internals.ByteUtils;
 
 /**
  * The commits that one saved range of {@code __transaction_state} leaves unfinished. A producer's
- * commit returns at PrepareCommit, and only CompleteCommit shows that the markers were written.
+ * commit returns at PrepareCommit, and the markers are due until CompleteCommit.
  */
 final class SavedTransactionStates {
   private static final byte PREPARE_COMMIT = 2;

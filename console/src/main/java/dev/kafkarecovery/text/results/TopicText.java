@@ -64,6 +64,10 @@ record TopicText(IncidentReport report) {
       facts.add(
           "Those put back were appended and may have new offsets, so consumers may get them late or twice.");
     }
+    if (net.has(RecordTotals.Flag.MARKERS_UNCHECKED)) {
+      facts.add(
+          "Not checked: transactions that were committed during the outage. Kafka 4.4 writes no marker for them, so their producer's next abort hides them. Compare those with their source.");
+    }
     owners.missingOffsets(named).ifPresent(facts::add);
     owners.offsetsOutsideKafka(named).ifPresent(facts::add);
     remoteReads(topic).ifPresent(facts::add);

@@ -272,7 +272,7 @@ public final class ProposalNotices {
       notices.add(
           new Notice(
               "Stop transactional producers first",
-              "Transaction coordinators may be set back in %s. Keep transactional producers stopped until a check finds nothing about them: one that restarts can get an epoch again, and its writes are then acknowledged and dropped. A transaction that was committed before its markers were written is aborted. A check names its topics only if these records are saved."
+              "Transaction coordinators may be set back in %s. Stop transactional producers, and start them again after the repairs and the restore. One that starts earlier can reuse a producer epoch, so that its writes are acknowledged and then dropped as duplicates. A truncated commit is aborted wherever it has no marker yet. A check finds the topics of such commits in the saved records."
                   .formatted(Words.few(setBack.stream().map(TopicPartition::toString).toList())),
               setBack));
     }

@@ -130,7 +130,11 @@ final class RepairReviewText {
           "THESE TRANSACTIONS MAY BE LIVE. Continue only if their producers are gone: one that is still running fails, or loses these records.");
     }
     warnings.add(
-        "An abort cannot be undone. If a transaction had been committed, read_committed consumers never see its records in these partitions, but do see those in others. To keep such records, copy them first with a read_uncommitted consumer.");
+        "An abort cannot be undone. If a transaction had been committed, read_committed consumers never see its records in these partitions, but do see those in others. Stop their producers first.");
+    if (transactions.anyLastCommitted()) {
+      warnings.add(
+          "A producer's last transaction was COMMITTED, so this may hide acknowledged records. If you know that they were committed, do not abort: they become readable once that producer commits another transaction in the partition. If it cannot, copy them with a read_uncommitted consumer.");
+    }
     return new RepairReview(
         transactions,
         (transactions.mayBeLive() ? "Fence and abort " : "Abort ")

@@ -131,7 +131,7 @@ public final class TransactionCheck implements Check {
       }
     }
     found.limit(
-        "Not checked: whether a producer's later abort hid a transaction that it had committed during the outage, since Kafka 4.4 skips that marker, in",
+        "Kafka 4.4 writes no marker for a commit during an outage, so the producer's next abort hides it. That was not checked in",
         wereOffline);
   }
 

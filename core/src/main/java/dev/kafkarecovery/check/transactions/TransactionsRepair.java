@@ -140,6 +140,18 @@ public final class TransactionsRepair implements Repair {
     return aborts.stream().anyMatch(transaction -> !transaction.hanging());
   }
 
+  /** Whether a coordinator shows a commit, and no saved marker lets a restore put that back. */
+  public boolean anyLastCommitted() {
+    for (BlockingTransaction transaction : aborts) {
+      Optional<String> state =
+          transaction.open().coordinated().map(OpenTransaction.Coordinated::state);
+      if (transaction.marker().isEmpty() && state.equals(Optional.of("CompleteCommit"))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   @Override
   public List<RepairResult> changes() {
     return changes;

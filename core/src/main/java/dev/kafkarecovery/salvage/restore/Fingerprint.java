@@ -13,21 +13,26 @@ record Fingerprint(long high, long low) {
     return new Fingerprint(checksum(record.key()), checksum(record.value()));
   }
 
-  /** The same content with the record's producer ID, epoch and sequence. */
+  /** Adds all that a retry within one producer epoch keeps. A broker's timestamp is not kept. */
   Fingerprint sentAs(SalvagedRecord record) {
+    long position = ((long) record.producerEpoch() << Integer.SIZE) + record.sequence();
+    long created = record.appendTime() ? 0 : record.timestampMs();
     return new Fingerprint(
-        SpillMap.mix(high, record.producerId()),
-        SpillMap.mix(low, ((long) record.producerEpoch() << Integer.SIZE) + record.sequence()));
+        withProducerAndHeaders(high, record), SpillMap.mix(SpillMap.mix(low, position), created));
   }
 
-  /** Adds all that a producer's own retry keeps: its ID, the timestamp and the headers. */
+  /** Adds all that a retry in a new producer epoch keeps. */
   Fingerprint createdAs(SalvagedRecord record) {
-    long created = SpillMap.mix(~high, record.producerId());
+    return new Fingerprint(
+        withProducerAndHeaders(~high, record), SpillMap.mix(low, record.timestampMs()));
+  }
+
+  private static long withProducerAndHeaders(long content, SalvagedRecord record) {
+    long sum = SpillMap.mix(content, record.producerId());
     for (SalvagedRecord.Header header : record.headers()) {
-      created =
-          SpillMap.mix(SpillMap.mix(created, header.key().hashCode()), checksum(header.value()));
+      sum = SpillMap.mix(SpillMap.mix(sum, header.key().hashCode()), checksum(header.value()));
     }
-    return new Fingerprint(created, SpillMap.mix(low, record.timestampMs()));
+    return sum;
   }
 
   /** The same content with the record's timestamp, whoever produced it. */

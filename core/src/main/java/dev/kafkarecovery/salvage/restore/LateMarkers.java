@@ -159,8 +159,7 @@ final class LateMarkers {
                     at,
                     marker == Kind.ABORT_MARKER ? Kind.ABORTED : Kind.COMMITTED));
       }
-    } else if (batch.producerEpoch() == transaction.producerEpoch()
-        && batch.baseSequence() <= transaction.lastSequence() + 1L) {
+    } else if (continues(transaction, batch)) {
       continued.add(batch.producerId());
       // After a gap, the next marker could belong to a later transaction.
       open.put(
@@ -170,6 +169,13 @@ final class LateMarkers {
               transaction.producerEpoch(),
               Math.max(transaction.lastSequence(), batch.lastSequence())));
     }
+  }
+
+  /** Sequence 0 may begin another session, to which a set-back coordinator gave the same epoch. */
+  private static boolean continues(RangeOutline.Unfinished transaction, RecordBatch batch) {
+    return batch.producerEpoch() == transaction.producerEpoch()
+        && batch.baseSequence() > 0
+        && batch.baseSequence() <= transaction.lastSequence() + 1L;
   }
 
   SalvagedRecord resolve(SalvagedRecord record) {
