@@ -135,9 +135,8 @@ final class DoubtfulTransactionsTest extends RestoreFixture {
   }
 
   @ParameterizedTest
-  @CsvSource({"COMMIT, 0, false", "ABORT, 0, false", "ABORT, 99, true"})
-  void a_marker_that_is_saved_later_ends_the_doubt_unless_it_is_an_abort_since_then(
-      ControlRecordType type, int leaderEpoch, boolean inDoubt) {
+  @ValueSource(strings = {"COMMIT", "ABORT"})
+  void an_earlier_marker_that_is_saved_later_ends_the_doubt(ControlRecordType type) {
     incident.rig.cluster.put(pay().alive(1, "0:10").dead(3).isr(3));
     verb("elect --all-offline-partitions --yes");
     hang("CompleteCommit", 4, 900);
@@ -145,14 +144,24 @@ final class DoubtfulTransactionsTest extends RestoreFixture {
     assertThat(topicsInDoubt()).containsExactly("pay");
 
     incident.leaveRecordsOnDisk();
-    incident.rig.cluster.put(
-        pay()
-            .alive(1, "0:10")
-            .onDisk(3, leaderEpoch == 0 ? "0:11" : "0:10 99:11")
-            .leader(1)
-            .isr(1));
-    serve(marker(leaderEpoch, 10, 7, type), 11);
+    incident.rig.cluster.put(pay().alive(1, "0:10").onDisk(3, "0:11").leader(1).isr(1));
+    serve(marker(0, 10, 7, type), 11);
     verb("save @saved --log-dirs @disk");
+
+    assertThat(topicsInDoubt()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"COMMIT, false", "ABORT, true"})
+  void a_later_marker_that_a_second_election_saves_ends_the_doubt_only_if_it_commits(
+      ControlRecordType type, boolean inDoubt) {
+    returnWithoutLoss();
+    hang("CompleteCommit", 4, 900);
+    verb("check");
+    incident.rig.cluster.repairs().open.clear();
+
+    serve(marker(3, 10, 7, type), 11);
+    incident.elect(pay().alive(1, "0:10").onDisk(3, "0:10 3:11").isr(3));
 
     assertThat(topicsInDoubt()).isEqualTo(inDoubt ? List.of("pay") : List.of());
   }
