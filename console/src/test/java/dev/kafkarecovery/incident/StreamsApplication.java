@@ -6,7 +6,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.KafkaStreams;
@@ -137,5 +139,17 @@ final class StreamsApplication implements AutoCloseable {
       }
     }
     return text.toString();
+  }
+
+  /** A killed consumer stays a member until its session ends, and no active group is rewound. */
+  static boolean groupIsEmpty(Admin admin, String group) {
+    var described = admin.describeConsumerGroups(List.of(group)).all();
+    return described
+        .toCompletionStage()
+        .toCompletableFuture()
+        .join()
+        .get(group)
+        .members()
+        .isEmpty();
   }
 }

@@ -91,8 +91,7 @@ final class StreamsCountsIT {
   }
 
   private boolean groupIsEmpty() {
-    var described = cluster.lab().admin().describeConsumerGroups(List.of(NAME)).all();
-    return described.toCompletionStage().toCompletableFuture().join().get(NAME).members().isEmpty();
+    return StreamsApplication.groupIsEmpty(cluster.lab().admin(), NAME);
   }
 
   private void start(String state) {

@@ -236,21 +236,14 @@ final class StreamsIT {
       application.close();
     }
     if (command.startsWith("repair offsets")) {
-      awaitEmptyGroup();
+      ClusterContract.soon(() ->
+          assertThat(StreamsApplication.groupIsEmpty(lab.admin(), StreamsApplication.NAME))
+              .isTrue());
     }
 
     Tool.Run run = Tool.run(folder, "kafka-recovery", Tool.confirmed(command).split(" ", -1));
     System.out.print(run.out());
     assertThat(run.status()).as("%s: %s%s", command, run.out(), run.err()).isIn(0, 1);
     return kinds;
-  }
-
-  /** A killed consumer stays a member until its session ends, and no active group is rewound. */
-  private void awaitEmptyGroup() throws Exception {
-    String group = StreamsApplication.NAME;
-    ClusterContract.soon(() ->
-        assertThat(
-                lab.admin().describeConsumerGroups(List.of(group)).all().get().get(group).members())
-            .isEmpty());
   }
 }

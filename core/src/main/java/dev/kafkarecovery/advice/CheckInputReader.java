@@ -31,7 +31,6 @@ import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.salvage.SalvagedEvidence;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -148,13 +147,8 @@ final class CheckInputReader {
   /** Returns an event for the incident's partitions that are first seen to have transactions. */
   private static List<IncidentEvent> transactionsSeen(
       IncidentHistory history, OpenTransactions producers) {
-    List<TopicPartition> ids = new ArrayList<>();
-    for (TopicPartition id : producers.used()) {
-      if (history.hadLeaderSince(id) && !history.observations().hints().transactional(id)) {
-        ids.add(id);
-      }
-    }
-    Collections.sort(ids);
+    List<TopicPartition> ids = new ArrayList<>(history.withEndedOutage(producers.used()));
+    ids.removeIf(history.observations().hints()::transactional);
     return ids.isEmpty() ? List.of() : List.of(new IncidentEvent.TransactionsSeen(ids));
   }
 

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.record.internal.ControlRecordType;
@@ -106,12 +107,7 @@ public final class SalvagedEvidence {
     Map<String, Map<TopicPartition, Long>> found = new TreeMap<>();
     for (Source source : sources.getOrDefault(id, List.of())) {
       SavedCommits saved = new SavedCommits();
-      scan(
-          source,
-          batch -> {
-            saved.take(batch);
-            return true;
-          });
+      scanAll(source, saved::take);
       saved.addTo(found);
     }
     return found;
@@ -126,15 +122,19 @@ public final class SalvagedEvidence {
     List<OpenTransaction.Key> found = new ArrayList<>();
     for (Source source : sources.getOrDefault(id, List.of())) {
       SavedTransactionStates saved = new SavedTransactionStates();
-      scan(
-          source,
-          batch -> {
-            saved.take(batch);
-            return true;
-          });
+      scanAll(source, saved::take);
       found.addAll(saved.unfinishedCommits());
     }
     return found;
+  }
+
+  private static void scanAll(Source source, Consumer<RecordBatch> visitor) {
+    scan(
+        source,
+        batch -> {
+          visitor.accept(batch);
+          return true;
+        });
   }
 
   private static void scan(Source source, Predicate<RecordBatch> wantsMore) {

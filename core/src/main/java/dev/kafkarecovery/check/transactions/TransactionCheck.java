@@ -124,15 +124,9 @@ public final class TransactionCheck implements Check {
    * Once its producer has ended the next transaction, no answer shows that a marker was skipped.
    */
   private static void addSkippedMarkers(CheckInput evidence, FindingList found) {
-    List<TopicPartition> wereOffline = new ArrayList<>();
-    for (TopicPartition id : new TreeSet<>(evidence.producers().used())) {
-      if (evidence.incident().hadLeaderSince(id)) {
-        wereOffline.add(id);
-      }
-    }
     found.limit(
         "Kafka 4.4 writes no marker for a commit during an outage, so the producer's next abort hides it. That was not checked in",
-        wereOffline);
+        evidence.incident().withEndedOutage(evidence.producers().used()));
   }
 
   private static Set<String> names(List<BlockingTransaction> transactions) {
