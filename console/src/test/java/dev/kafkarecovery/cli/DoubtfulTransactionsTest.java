@@ -14,17 +14,23 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.OpenTransaction;
 import dev.kafkarecovery.cluster.OpenTransaction.Coordinated;
 import dev.kafkarecovery.cluster.TopicPartition;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -99,6 +105,13 @@ final class DoubtfulTransactionsTest extends RestoreFixture {
   @CsvSource({"3, 900, 10, false", "4, 900, 10, true", "3, 1100, 10, true", "3, 900, 12, true"})
   void an_ongoing_transaction_is_in_doubt_if_it_may_be_a_later_one_or_the_coordinator_is_set_back(
       int epoch, long startedMs, int endOfStates, boolean inDoubt) {
+    electCoordinator(endOfStates);
+    hang("Ongoing", epoch, startedMs);
+
+    assertThat(topicsInDoubt()).isEqualTo(inDoubt ? List.of("pay") : List.of());
+  }
+
+  private void electCoordinator(int endOfStates) {
     incident.rig.cluster.put(
         pay().alive(1, "0:10").onDisk(3, "0:10").isr(3),
         partition(ClusterHealth.TRANSACTIONS, 0)
@@ -106,9 +119,6 @@ final class DoubtfulTransactionsTest extends RestoreFixture {
             .onDisk(3, "0:" + endOfStates)
             .isr(3));
     verb("elect --all-offline-partitions --yes --salvage-dir none");
-    hang("Ongoing", epoch, startedMs);
-
-    assertThat(topicsInDoubt()).isEqualTo(inDoubt ? List.of("pay") : List.of());
   }
 
   @ParameterizedTest
@@ -132,6 +142,78 @@ final class DoubtfulTransactionsTest extends RestoreFixture {
     Rig.Run review = verb("repair transactions --dry-run");
 
     assertThat((review.out() + review.err()).contains("do not abort")).isEqualTo(offers);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"10, true", "12, false"})
+  void the_review_offers_no_further_commit_while_the_coordinator_is_set_back(
+      int endOfStates, boolean offers) {
+    electCoordinator(endOfStates);
+    hang("CompleteCommit", 4, 900);
+
+    Rig.Run review = verb("repair transactions --dry-run");
+
+    assertThat(review.out() + review.err()).contains("read_uncommitted");
+    assertThat((review.out() + review.err()).contains("do not abort")).isEqualTo(offers);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "8, 7, 0, false, false",
+    "8, 7, 0, true, true",
+    "9, 7, 0, false, true",
+    "8, 6, 0, false, true",
+    "8, 7, 9, false, true"
+  })
+  void a_later_commit_ends_the_doubt_if_consumers_get_the_very_batch_that_began_it(
+      long offset, long producer, int leaderEpoch, boolean aborted, boolean inDoubt) {
+    returnWithoutLoss();
+    hang("CompleteCommit", 4, 900);
+    incident.leaderGets(transactional(leaderEpoch, offset, producer, "a"));
+    assertThat(topicsInDoubt()).containsExactly("pay");
+
+    incident.rig.cluster.repairs().open.clear();
+    if (aborted) {
+      leader.aborted.put(producer, offset);
+    }
+
+    assertThat(topicsInDoubt()).isEqualTo(inDoubt ? List.of("pay") : List.of());
+    assertThat(verb("report").out().contains("ID 7 in partition 0 from offset 8"))
+        .isEqualTo(inDoubt);
+  }
+
+  @Test
+  void a_leader_is_asked_only_once_about_an_aborted_transaction() {
+    returnWithoutLoss();
+    hang("CompleteCommit", 4, 900);
+    incident.leaderGets(transactional(0, 8, 7, "a"));
+    verb("check");
+    incident.rig.cluster.repairs().open.clear();
+    leader.aborted.put(7L, 8L);
+    List<Long> fetched = new ArrayList<>();
+    leader.beforeFetch = fetched::add;
+
+    verb("check");
+    verb("check");
+
+    assertThat(fetched).containsExactly(8L);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"@saved, 0, false", "@saved, 1, true", "none, 0, true"})
+  void a_check_names_the_truncated_transaction_states_that_it_could_not_read(
+      String directory, int bytesCut, boolean named) throws IOException {
+    serveStates(1, "02 04");
+    electWithStates(directory);
+    if (bytesCut > 0) {
+      try (Stream<Path> files = Files.walk(folder.resolve("saved"))) {
+        Path log = files.filter(file -> file.toString().endsWith(".log")).findFirst().orElseThrow();
+        byte[] bytes = Files.readAllBytes(log);
+        Files.write(log, Arrays.copyOf(bytes, bytes.length - bytesCut));
+      }
+    }
+
+    assertThat(verb("check").out().contains("truncated commit")).isEqualTo(named);
   }
 
   @ParameterizedTest
@@ -190,6 +272,13 @@ final class DoubtfulTransactionsTest extends RestoreFixture {
   @CsvSource({"0, 01 02, true", "1, 01 02, true", "1, 02 04, false", "0, 01 03, false"})
   void a_truncated_commit_is_in_doubt_until_its_markers_were_written(
       int version, String states, boolean inDoubt) {
+    serveStates(version, states);
+    electWithStates("@saved");
+
+    assertThat(topicsInDoubt()).isEqualTo(inDoubt ? List.of("audit", "pay") : List.of());
+  }
+
+  private void serveStates(int version, String states) {
     List<SimpleRecord> records = new ArrayList<>();
     for (String state : states.split(" ", -1)) {
       String value = STATES.get(version).formatted(state).replace(" ", "");
@@ -198,11 +287,12 @@ final class DoubtfulTransactionsTest extends RestoreFixture {
     serve(
         MemoryRecords.withRecords(10L, Compression.NONE, 0, records.toArray(SimpleRecord[]::new)),
         12);
+  }
+
+  private void electWithStates(String directory) {
     incident.rig.cluster.put(
         partition(ClusterHealth.TRANSACTIONS, 0).alive(1, "0:10").onDisk(3, "0:12").isr(3));
-    verb("elect --all-offline-partitions --yes --salvage-dir @saved");
-
-    assertThat(topicsInDoubt()).isEqualTo(inDoubt ? List.of("audit", "pay") : List.of());
+    verb("elect --all-offline-partitions --yes --salvage-dir " + directory);
   }
 
   @ParameterizedTest
@@ -218,16 +308,18 @@ final class DoubtfulTransactionsTest extends RestoreFixture {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void a_check_says_that_markers_may_be_skipped_only_after_an_outage(boolean outage) {
+  @CsvSource({"true, true, true", "false, true, false", "true, false, false"})
+  void a_check_says_that_markers_may_be_skipped_only_after_an_outage_on_such_a_release(
+      boolean outage, boolean skips, boolean said) {
+    incident.rig.cluster.repairs().skipsMarkers = skips;
     incident.rig.cluster.repairs().transactional.add(PAY);
     incident.rig.cluster.put(pay().alive(1, "0:10").leader(1).isr(1));
     if (outage) {
       returnWithoutLoss();
     }
 
-    assertThat(verb("check").out().contains("marker")).isEqualTo(outage);
-    assertThat(verb("report").out().contains("marker")).isEqualTo(outage);
+    assertThat(verb("check").out().contains("marker")).isEqualTo(said);
+    assertThat(verb("report").out().contains("marker")).isEqualTo(said);
   }
 
   @ParameterizedTest

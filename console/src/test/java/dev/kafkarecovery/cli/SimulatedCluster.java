@@ -288,6 +288,11 @@ final class SimulatedCluster {
     }
 
     @Override
+    public Optional<StableBatch> stableBatch(TopicPartition id, long offset) {
+      return Optional.empty();
+    }
+
+    @Override
     public Set<Long> inTransaction(TopicPartition id, Set<Long> producers) {
       return Set.of();
     }

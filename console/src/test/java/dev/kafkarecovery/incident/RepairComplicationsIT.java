@@ -172,4 +172,38 @@ final class RepairComplicationsIT {
     assertThat(admin.settings()).isEqualTo(settings);
     assertThat(tools.check(0)).doesNotContain("TEMPORARY_SETTINGS");
   }
+
+  @Test
+  @Order(5)
+  void commit_without_its_marker_stays_in_doubt_unless_the_next_one_reveals_it() throws Exception {
+    TopicPartition revealed = new TopicPartition("revealed", 0);
+    TopicPartition hidden = new TopicPartition("hidden", 0);
+    for (TopicPartition id : List.of(revealed, hidden)) {
+      new Topics(lab.admin()).create(id.topic(), List.of(List.of(3)), Map.of());
+    }
+    try (var first = clients.begin("revealed", List.of(revealed));
+        var second = clients.begin("hidden", List.of(hidden))) {
+      lab.stopBroker(3);
+      lab.awaitFenced(3);
+      first.commitTransaction();
+      second.commitTransaction();
+    }
+    tools.check(1);
+    lab.startBroker(3);
+    lab.awaitServing(3);
+    assertThat(tools.unknownTopics("TRANSACTION_CUT")).contains("revealed", "hidden");
+
+    try (var first = clients.begin("revealed", List.of(revealed));
+        var second = clients.begin("hidden", List.of(hidden))) {
+      first.commitTransaction();
+      second.abortTransaction();
+    }
+
+    var read = clients.read(Map.of(revealed, 0L, hidden, 0L));
+    assertThat(read.get(revealed)).hasSize(2);
+    assertThat(read.get(hidden)).isEmpty();
+    assertThat(tools.unknownTopics("TRANSACTION_CUT"))
+        .contains("hidden")
+        .doesNotContain("revealed");
+  }
 }

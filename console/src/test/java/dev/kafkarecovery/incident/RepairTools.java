@@ -56,6 +56,24 @@ record RepairTools(Path folder, Lab lab) {
     return run(status, "check").get("findings").findValuesAsText("kind");
   }
 
+  /** The topics whose loss a check calls unknown for this cause. */
+  List<String> unknownTopics(String cause) throws Exception {
+    Tool.Run run =
+        Tool.run(
+            folder,
+            "kafka-recovery",
+            "check",
+            "--bootstrap-server=" + lab.bootstrapServers(),
+            "--output=json");
+    List<String> topics = new ArrayList<>();
+    for (JsonNode unknown : new ObjectMapper().readTree(run.out()).at("/netResult/unknown")) {
+      if (unknown.get("cause").asText().equals(cause)) {
+        unknown.get("topics").forEach(topic -> topics.add(topic.asText()));
+      }
+    }
+    return topics;
+  }
+
   static String[] transactions(List<String> fenced) {
     return Stream.concat(Stream.of("transactions"), fenced.stream().map(id -> "--fence=" + id))
         .toArray(String[]::new);

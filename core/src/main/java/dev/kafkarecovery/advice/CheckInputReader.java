@@ -103,7 +103,7 @@ final class CheckInputReader {
     List<IncidentEvent> hints =
         new ArrayList<>(
             OlderMetadata.news(search.history().observations().hints(), stopped.values()));
-    hints.addAll(transactionsSeen(search.history(), producers));
+    hints.addAll(transactionsSeen(health, search.history(), producers));
     IncidentHistory seen = context.withEvents(search.history(), hints, found::notJournalled);
     IncidentHistory incident =
         new FlawedReplicaCheck(context)
@@ -117,7 +117,7 @@ final class CheckInputReader {
     incident =
         context.withEvents(
             incident,
-            DoubtfulTransactions.news(health, incident, open, salvaged(incident)),
+            new DoubtfulTransactions(context, health, incident, salvaged(incident)).news(open),
             found::notJournalled);
     UnsavedRecords unsaved = comparison.compare(incident, found::notJournalled);
     Set<Integer> lost =
@@ -145,11 +145,17 @@ final class CheckInputReader {
   }
 
   /** Returns an event for the incident's partitions that are first seen to have transactions. */
-  private static List<IncidentEvent> transactionsSeen(
-      IncidentHistory history, OpenTransactions producers) {
+  private List<IncidentEvent> transactionsSeen(
+      ClusterHealth health, IncidentHistory history, OpenTransactions producers)
+      throws InterruptedException {
     List<TopicPartition> ids = new ArrayList<>(history.withEndedOutage(producers.used()));
     ids.removeIf(history.observations().hints()::transactional);
-    return ids.isEmpty() ? List.of() : List.of(new IncidentEvent.TransactionsSeen(ids));
+    if (ids.isEmpty()) {
+      return List.of();
+    }
+    boolean skipped =
+        context.cluster().repairs().maySkipMarkers(health, context.settings().checkTimeout());
+    return List.of(new IncidentEvent.TransactionsSeen(ids, skipped));
   }
 
   /** The logs that the stopped brokers would truncate, where a verdict has compared their disks. */

@@ -36,6 +36,9 @@ public interface ClusterRepairs {
       ClusterHealth health, Set<TopicPartition> partitions, Duration timeLimit)
       throws InterruptedException;
 
+  /** Whether a coordinator's release writes no marker to an offline partition, or none answers. */
+  boolean maySkipMarkers(ClusterHealth health, Duration timeLimit) throws InterruptedException;
+
   /** By broker. One that did not answer is missing. */
   Map<Integer, DiskUsage> disks(
       ClusterHealth health, Set<TopicPartition> partitions, Duration timeLimit)

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
  * Reads and appends record batches at partition leaders. Each call is one attempt, so the caller
@@ -62,6 +63,9 @@ public interface TopicClient extends AutoCloseable {
    */
   record Fetched(ByteBuffer batches, long logStart, long highWatermark) {}
 
+  /** The first batch that a {@code read_committed} consumer fetches, and whether it drops that. */
+  record StableBatch(RecordBatch batch, boolean aborted) {}
+
   /** What a leader remembers of a producer. */
   record ProducerState(int lastSequence, OptionalLong openTransaction) {}
 
@@ -91,6 +95,10 @@ public interface TopicClient extends AutoCloseable {
 
   /** The first offsets of aborted transactions that span this offset, by producer ID. */
   Map<Long, Long> abortedAt(TopicPartition partition, long offset) throws InterruptedException;
+
+  /** Empty before the log start, from the last stable offset on, and for a damaged batch. */
+  Optional<StableBatch> stableBatch(TopicPartition partition, long offset)
+      throws InterruptedException;
 
   Map<Long, ProducerState> producers(TopicPartition partition) throws InterruptedException;
 

@@ -130,8 +130,13 @@ public sealed interface IncidentEvent {
   record MetadataOlder(int node, boolean shown, Optional<List<TopicPartition>> partitions)
       implements IncidentEvent {}
 
-  /** Partitions of the incident whose leaders know a transactional producer. */
-  record TransactionsSeen(List<TopicPartition> partitions) implements IncidentEvent {}
+  /**
+   * Partitions of the incident whose leaders know a transactional producer.
+   *
+   * @param markersSkipped whether the coordinators may have skipped them while they were offline
+   */
+  record TransactionsSeen(List<TopicPartition> partitions, boolean markersSkipped)
+      implements IncidentEvent {}
 
   /** Transactions that may have been committed without a marker. Replaces the last such event. */
   record TransactionsInDoubt(List<Doubt> doubts) implements IncidentEvent {
@@ -139,8 +144,9 @@ public sealed interface IncidentEvent {
      * One transaction in one partition.
      *
      * @param leaderEpoch the partition's when the doubt arose; no abort since then settles it
+     * @param aborted whether the partition's leader has shown its records as aborted since
      */
-    public record Doubt(OpenTransaction.Key transaction, int leaderEpoch) {}
+    public record Doubt(OpenTransaction.Key transaction, int leaderEpoch, boolean aborted) {}
   }
 
   /** The unclean elections that no source has proven or ruled out. Replaces the last such event. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
 import dev.kafkarecovery.cluster.ElectionTraces;
+import dev.kafkarecovery.cluster.OpenTransaction;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.cluster.Uptimes;
 import dev.kafkarecovery.journal.repairs.AffectedGroups;
@@ -76,6 +77,7 @@ public record IncidentReport(
    * @param suspected the partitions in which an election by others is neither proven nor ruled out
    * @param withOneHistory the partitions whose new leaders' epochs show that an unread log can only
    *     continue theirs
+   * @param inDoubt the transactions that may have been committed without a marker
    */
   public record Topic(
       String topic,
@@ -86,7 +88,8 @@ public record IncidentReport(
       @JsonIgnore RecordTotals totals,
       @JsonIgnore List<Parting> partings,
       @JsonIgnore List<TopicPartition> suspected,
-      @JsonIgnore Set<Integer> withOneHistory) {
+      @JsonIgnore Set<Integer> withOneHistory,
+      @JsonIgnore List<OpenTransaction.Key> inDoubt) {
     /** Returns when the records were written that an outage has cost. */
     public Optional<LostWrites> lostWrites(Outage outage) {
       return outage
@@ -264,7 +267,8 @@ public record IncidentReport(
                   topic.totals,
                   topic.partings,
                   topic.suspected,
-                  topic.withOneHistory));
+                  topic.withOneHistory,
+                  topic.inDoubt));
 
       // One tree of 100,000 outages would not fit into the heap.
       topic.outages.forEach(outage ->

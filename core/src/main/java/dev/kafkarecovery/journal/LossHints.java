@@ -1,5 +1,6 @@
 package dev.kafkarecovery.journal;
 
+import dev.kafkarecovery.cluster.OpenTransaction;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.IncidentEvent.ElectionsSuspected.Suspicion;
 import dev.kafkarecovery.journal.IncidentEvent.LeaderVerified;
@@ -7,12 +8,14 @@ import dev.kafkarecovery.journal.IncidentEvent.TransactionsInDoubt.Doubt;
 import dev.kafkarecovery.ledger.UnknownLoss;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
@@ -33,6 +36,7 @@ public final class LossHints {
 
   private final FlawedReplicas flawed = new FlawedReplicas();
   private final Set<TopicPartition> transactional = new HashSet<>();
+  private final Set<TopicPartition> markersUnchecked = new TreeSet<>();
   private Map<TopicPartition, List<Doubt>> inDoubt = Map.of();
 
   /** By node, the partitions on its disk that the cluster lacks. */
@@ -52,6 +56,9 @@ public final class LossHints {
       suspected = elections.open().stream().collect(Collectors.groupingBy(Suspicion::id));
     } else if (event instanceof IncidentEvent.TransactionsSeen seen) {
       transactional.addAll(seen.partitions());
+      if (seen.markersSkipped()) {
+        markersUnchecked.addAll(seen.partitions());
+      }
     } else if (event instanceof IncidentEvent.TransactionsInDoubt found) {
       inDoubt =
           found.doubts().stream().collect(Collectors.groupingBy(doubt -> doubt.transaction().id()));
@@ -88,6 +95,7 @@ public final class LossHints {
     aheadOfControllers.clear();
     startedAhead.clear();
     transactional.clear();
+    markersUnchecked.clear();
     inDoubt = Map.of();
     wholeLogs.values().removeIf(log -> !log.at().isAfter(before));
   }
@@ -105,16 +113,23 @@ public final class LossHints {
     return transactional.contains(id);
   }
 
+  /** Returns the partitions that a coordinator may have skipped when it ended a transaction. */
+  public Set<TopicPartition> markersUnchecked() {
+    return Collections.unmodifiableSet(markersUnchecked);
+  }
+
   /** Returns the transactions that may have been committed without a marker. */
   public Set<Doubt> inDoubt() {
     return inDoubt.values().stream().flatMap(List::stream).collect(Collectors.toSet());
   }
 
-  /** Returns the producers of a partition's transactions that are {@link #inDoubt}. */
+  List<OpenTransaction.Key> inDoubt(TopicPartition id) {
+    return inDoubt.getOrDefault(id, List.of()).stream().map(Doubt::transaction).toList();
+  }
+
+  /** Returns the producers of a partition's transactions that are in doubt. */
   Set<Long> producersInDoubt(TopicPartition id) {
-    return inDoubt.getOrDefault(id, List.of()).stream()
-        .map(doubt -> doubt.transaction().producerId())
-        .collect(Collectors.toSet());
+    return inDoubt(id).stream().map(OpenTransaction.Key::producerId).collect(Collectors.toSet());
   }
 
   public boolean aheadOfControllers(int node) {

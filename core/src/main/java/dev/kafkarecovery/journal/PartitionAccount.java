@@ -241,7 +241,9 @@ final class PartitionAccount {
     count(RecordTotals.Term.UNVERIFIED, offloaded - intact);
     flag(RecordTotals.Flag.NEEDS_REMOTE_COPY, !remote.isEmpty());
     flag(RecordTotals.Flag.ABORT_CUT, droppedAbortMarker());
-    flag(RecordTotals.Flag.MARKERS_UNCHECKED, history.observations().hints().transactional(id));
+    flag(
+        RecordTotals.Flag.MARKERS_UNCHECKED,
+        history.observations().hints().markersUnchecked().contains(id));
     flag(RecordTotals.Flag.INTERRUPTED, events.interrupted());
     flag(RecordTotals.Flag.OPEN, last().filter(outage -> outage.state().open()).isPresent());
     flag(RecordTotals.Flag.UNFLUSHED, ledger.mayLackUnflushed());

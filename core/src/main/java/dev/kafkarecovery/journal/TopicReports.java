@@ -73,7 +73,11 @@ final class TopicReports {
         ids.stream()
             .filter(id -> hasOneHistory(id, history))
             .map(TopicPartition::partition)
-            .collect(Collectors.toSet()));
+            .collect(Collectors.toSet()),
+        ids.stream()
+            .sorted()
+            .flatMap(id -> history.observations().hints().inDoubt(id).stream())
+            .toList());
   }
 
   private static boolean hasOneHistory(TopicPartition id, IncidentHistory history) {

@@ -145,6 +145,12 @@ final class KafkaRepairs implements ClusterRepairs, AutoCloseable {
   }
 
   @Override
+  public boolean maySkipMarkers(ClusterHealth health, Duration timeLimit)
+      throws InterruptedException {
+    return new TransactionReader(new Leaders(brokers, health), timeLimit).maySkipMarkers();
+  }
+
+  @Override
   public Map<Integer, DiskUsage> disks(
       ClusterHealth health, Set<TopicPartition> partitions, Duration timeLimit)
       throws InterruptedException {

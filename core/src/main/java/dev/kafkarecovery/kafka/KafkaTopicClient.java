@@ -14,12 +14,14 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
@@ -37,6 +39,7 @@ import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.requests.DescribeConfigsRequest;
@@ -251,6 +254,33 @@ final class KafkaTopicClient implements TopicClient {
       }
     }
     return aborted;
+  }
+
+  @Override
+  public Optional<StableBatch> stableBatch(TopicPartition partition, long offset)
+      throws InterruptedException {
+    FetchResponseData.PartitionData data =
+        consume(partition, offset, 1, IsolationLevel.READ_COMMITTED);
+    if (data.errorCode() == Errors.OFFSET_OUT_OF_RANGE.code()) {
+      return Optional.empty();
+    }
+    router.check(data.errorCode(), null);
+    RecordBatch batch;
+    try {
+      batch = FetchResponse.recordsOrFail(data).batches().iterator().next();
+      batch.ensureValid();
+    } catch (KafkaException | NoSuchElementException unreadable) {
+      return Optional.empty();
+    }
+    boolean aborted = false;
+    if (data.abortedTransactions() != null) {
+      for (var transaction : data.abortedTransactions()) {
+        aborted |=
+            transaction.producerId() == batch.producerId()
+                && transaction.firstOffset() <= batch.lastOffset();
+      }
+    }
+    return Optional.of(new StableBatch(batch, aborted));
   }
 
   private FetchResponseData.PartitionData consume(

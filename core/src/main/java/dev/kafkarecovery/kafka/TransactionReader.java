@@ -27,6 +27,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.message.ListTransactionsRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeTransactionsRequest;
 import org.apache.kafka.common.requests.DescribeTransactionsResponse;
@@ -48,6 +49,9 @@ record TransactionReader(Leaders leaders, Duration timeLimit) {
   /** A transaction that began since then is not from before an outage. */
   private static final Duration RECENT = Duration.ofSeconds(5);
 
+  /** The DescribeLogDirs version of Kafka 4.3, which began to skip offline partitions' markers. */
+  private static final int SKIPPING_DESCRIBE_LOG_DIRS = 5;
+
   /** One broker's coordinators; {@code restricted} if they may hide IDs from this user. */
   private record Coordinators(
       Map<Long, Coordinated> byProducer,
@@ -61,10 +65,7 @@ record TransactionReader(Leaders leaders, Duration timeLimit) {
     List<OpenTransaction> before = first.found();
     Set<Long> producers = new HashSet<>(first.newest().keySet());
     before.forEach(transaction -> producers.add(transaction.producerId()));
-    List<TopicPartition> states =
-        leaders.health().topic(ClusterHealth.TRANSACTIONS).stream()
-            .map(PartitionHealth::id)
-            .toList();
+    List<TopicPartition> states = states();
     Map<TopicPartition, CoordinatorFault> unavailable = new TreeMap<>();
     Map<Long, Coordinated> known = new HashMap<>();
     Observed<Optional<Coordinated>> otherwise =
@@ -128,6 +129,31 @@ record TransactionReader(Leaders leaders, Duration timeLimit) {
             .toList(),
         second.lastWriteMs(),
         first.transactional());
+  }
+
+  boolean maySkipMarkers() throws InterruptedException {
+    Deadline deadline = Deadline.after(timeLimit);
+    boolean anyAnswered = false;
+    for (var reply :
+        leaders.ask(states(), (broker, led) -> skipsMarkers(broker, deadline), deadline)) {
+      if (reply.value().asOptional().orElse(false)) {
+        return true;
+      }
+      anyAnswered |= reply.value().isKnown();
+    }
+    return !anyAnswered;
+  }
+
+  private static boolean skipsMarkers(BrokerConnection broker, Deadline deadline)
+      throws BrokerException, InterruptedException {
+    var versions = broker.requestVersions(deadline).apiVersion(ApiKeys.DESCRIBE_LOG_DIRS.id);
+    return versions == null || versions.maxVersion() >= SKIPPING_DESCRIBE_LOG_DIRS;
+  }
+
+  private List<TopicPartition> states() {
+    return leaders.health().topic(ClusterHealth.TRANSACTIONS).stream()
+        .map(PartitionHealth::id)
+        .toList();
   }
 
   /**

@@ -40,13 +40,20 @@ public final class SalvagedEvidence {
     }
   }
 
+  /**
+   * The commits whose last state in a saved range of {@code __transaction_state} is unfinished.
+   *
+   * @param complete whether the partition has saved ranges, and all were read to their ends
+   */
+  public record UnfinishedCommits(List<OpenTransaction.Key> transactions, boolean complete) {}
+
   private record Source(Path directory, SavedRange saved) {}
 
   private final Map<TopicPartition, List<Source>> sources = new HashMap<>();
   private final Map<OpenTransaction.Key, Optional<Marker>> markers = new HashMap<>();
   private final Map<TopicPartition, Map<String, Map<TopicPartition, Long>>> commits =
       new HashMap<>();
-  private final Map<TopicPartition, List<OpenTransaction.Key>> unfinished = new HashMap<>();
+  private final Map<TopicPartition, UnfinishedCommits> unfinished = new HashMap<>();
 
   public SalvagedEvidence(Collection<Path> directories) {
     for (Path directory : directories) {
@@ -113,23 +120,23 @@ public final class SalvagedEvidence {
     return found;
   }
 
-  /** The commits whose last state in a saved range of {@code __transaction_state} is unfinished. */
-  public List<OpenTransaction.Key> unfinishedCommits(TopicPartition id) {
+  public UnfinishedCommits unfinishedCommits(TopicPartition id) {
     return unfinished.computeIfAbsent(id, this::readUnfinishedCommits);
   }
 
-  private List<OpenTransaction.Key> readUnfinishedCommits(TopicPartition id) {
+  private UnfinishedCommits readUnfinishedCommits(TopicPartition id) {
     List<OpenTransaction.Key> found = new ArrayList<>();
+    boolean complete = sources.containsKey(id);
     for (Source source : sources.getOrDefault(id, List.of())) {
       SavedTransactionStates saved = new SavedTransactionStates();
-      scanAll(source, saved::take);
+      complete &= scanAll(source, saved::take);
       found.addAll(saved.unfinishedCommits());
     }
-    return found;
+    return new UnfinishedCommits(found, complete);
   }
 
-  private static void scanAll(Source source, Consumer<RecordBatch> visitor) {
-    scan(
+  private static boolean scanAll(Source source, Consumer<RecordBatch> visitor) {
+    return scan(
         source,
         batch -> {
           visitor.accept(batch);
@@ -137,7 +144,8 @@ public final class SalvagedEvidence {
         });
   }
 
-  private static void scan(Source source, Predicate<RecordBatch> wantsMore) {
+  /** Returns whether it has read the whole range. */
+  private static boolean scan(Source source, Predicate<RecordBatch> wantsMore) {
     TruncatedRange range = source.saved().range();
     List<SavedRange.SavedFile> files = source.saved().files();
     try (Activity activity = Activity.begin("Reading the saved records of " + range.partition())) {
@@ -147,12 +155,14 @@ public final class SalvagedEvidence {
         try (FileChannel channel =
             FileChannel.open(range.directory(source.directory()).resolve(file.name()))) {
           if (!scanFile(channel, wantsMore, activity) || channel.size() != file.bytes()) {
-            return;
+            return false;
           }
         }
       }
+      return true;
     } catch (IOException | KafkaException | BufferUnderflowException | IllegalArgumentException e) {
       // A marker after a damaged part could belong to a later transaction.
+      return false;
     }
   }
 

@@ -62,6 +62,7 @@ public final class FakeRepairs implements ClusterRepairs {
   public final Map<String, String> unchecked = new TreeMap<>();
   public final List<OpenTransaction> open = new ArrayList<>();
   public final Set<TopicPartition> transactional = new HashSet<>();
+  public boolean skipsMarkers = true;
   public final Map<SettingKey, String> settings = new HashMap<>();
   public final Map<Integer, Long> freeBytes = new HashMap<>();
   public final Map<Integer, String> racks = new HashMap<>();
@@ -378,6 +379,11 @@ public final class FakeRepairs implements ClusterRepairs {
         List.copyOf(epochs),
         lastWriteMs,
         Set.copyOf(transactional));
+  }
+
+  @Override
+  public boolean maySkipMarkers(ClusterHealth health, Duration timeLimit) {
+    return skipsMarkers;
   }
 
   /** A record takes one KiB. */

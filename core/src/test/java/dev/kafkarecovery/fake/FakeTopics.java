@@ -151,6 +151,16 @@ public final class FakeTopics implements TopicClient {
   }
 
   @Override
+  public Optional<StableBatch> stableBatch(TopicPartition id, long offset) {
+    if (!logs.containsKey(id)) {
+      return Optional.empty();
+    }
+    return Optional.ofNullable(
+            MemoryRecords.readableRecords(fetch(id, offset).batches()).firstBatch())
+        .map(batch -> new StableBatch(batch, aborted.containsKey(batch.producerId())));
+  }
+
+  @Override
   public Map<Long, ProducerState> producers(TopicPartition id) {
     Map<Long, ProducerState> states = new HashMap<>();
     batches(id).stream()

@@ -54,7 +54,8 @@ final class WriteAccessTest {
             RecordTotals.NONE,
             List.of(),
             List.of(),
-            Set.of());
+            Set.of(),
+            List.of());
     IncidentReport report =
         new IncidentReport(
             1,

@@ -59,7 +59,7 @@ final class TransactionFindingText {
   private static Description hanging(Finding<BlockingTransaction> finding, Findings all) {
     return new Description(
         "read_committed is blocked",
-        "The end markers are missing, and the producers have finished. Keep them stopped: a producer's next commit or abort also decides about these records.",
+        "The end markers are missing, and the producers have finished. Keep them stopped until you have reviewed the abort: a producer's next commit or abort also decides about these records.",
         lines(finding, all));
   }
 

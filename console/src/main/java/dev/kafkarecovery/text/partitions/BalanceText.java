@@ -29,7 +29,7 @@ public final class BalanceText {
       case RESENT -> "resent by their producer";
       case DUPLICATE -> "duplicated on another replica";
       case ABORTED -> "of aborted transactions";
-      case OPEN_TRANSACTION -> "of undecided transactions";
+      case OPEN_TRANSACTION -> "of open transactions";
       case ABANDONED -> "abandoned at an earlier change of leader";
       case POSSIBLY_RESENT -> "possibly resent or purged";
       case NEWER_VALUE -> "of keys with a newer value";

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.text.results;
 
 import dev.kafkarecovery.cluster.ElectionTraces;
+import dev.kafkarecovery.cluster.OpenTransaction;
 import dev.kafkarecovery.journal.IncidentReport;
 import dev.kafkarecovery.journal.Outage;
 import dev.kafkarecovery.journal.RecordTotals;
@@ -112,6 +113,26 @@ record OwnerText(IncidentReport.Topic topic, RecordTotals net, Instant day) {
                     : "Not in the topic",
                 net.leftOut() > 0 ? ", besides any that were left out" : "",
                 Words.few(places, named)));
+  }
+
+  /** Returns where to look for the records that an abort may hide. */
+  Optional<String> transactionsInDoubt(int named) {
+    List<String> places = new ArrayList<>();
+    for (OpenTransaction.Key transaction : topic.inDoubt()) {
+      boolean located = transaction.startOffset() != OpenTransaction.Key.NO_OFFSET;
+      places.add(
+          "producer ID %d in partition %d%s"
+              .formatted(
+                  transaction.producerId(),
+                  transaction.id().partition(),
+                  located ? " from offset " + transaction.startOffset() : ""));
+    }
+    if (places.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "Transactions that may have been committed without a marker: %s."
+            .formatted(Words.few(places, named)));
   }
 
   /** Returns where consumers that Kafka does not know have to read again. */

@@ -66,9 +66,10 @@ record TopicText(IncidentReport report) {
     }
     if (net.has(RecordTotals.Flag.MARKERS_UNCHECKED)) {
       facts.add(
-          "Not checked: transactions that were committed during the outage. Kafka 4.4 writes no marker for them, so their producer's next abort hides them. Compare those with their source.");
+          "Not checked: transactions that ended during the outage. From Kafka 4.3 they get no marker, so their producer's next abort hides committed records, and its next commit reveals aborted ones. Compare those with their source.");
     }
     owners.missingOffsets(named).ifPresent(facts::add);
+    owners.transactionsInDoubt(named).ifPresent(facts::add);
     owners.offsetsOutsideKafka(named).ifPresent(facts::add);
     remoteReads(topic).ifPresent(facts::add);
     facts.addAll(owners.outage(writes.of(topic), named));

@@ -130,10 +130,14 @@ final class RepairReviewText {
           "THESE TRANSACTIONS MAY BE LIVE. Continue only if their producers are gone: one that is still running fails, or loses these records.");
     }
     warnings.add(
-        "An abort cannot be undone. If a transaction had been committed, read_committed consumers never see its records in these partitions, but do see those in others. Stop their producers first.");
+        "An abort cannot be undone. If a transaction had been committed, read_committed consumers never see its records in these partitions, but do see those in others. Keep their producers stopped while you abort.");
     if (transactions.anyLastCommitted()) {
       warnings.add(
-          "A producer's last transaction was COMMITTED, so this may hide acknowledged records. If you know that they were committed, do not abort: they become readable once that producer commits another transaction in the partition. If it cannot, copy them with a read_uncommitted consumer.");
+          "A producer's last transaction was COMMITTED, so this may hide acknowledged records. To keep them, copy them first with a read_uncommitted consumer.");
+      if (transactions.producersMayResume()) {
+        warnings.add(
+            "Or do not abort, and let that producer commit again in the partition. That reveals all its records from the listed offset on, even those of a transaction that it had aborted. If it aborts instead, they are hidden.");
+      }
     }
     return new RepairReview(
         transactions,

@@ -5,52 +5,59 @@ import dev.kafkarecovery.cluster.OpenTransaction;
 import dev.kafkarecovery.cluster.OpenTransaction.Coordinated;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.ReplicaLog;
+import dev.kafkarecovery.cluster.TopicClient;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.common.Deadline;
+import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.journal.IncidentEvent.TransactionsInDoubt.Doubt;
 import dev.kafkarecovery.journal.IncidentHistory;
 import dev.kafkarecovery.journal.repairs.BlockingTransaction;
+import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.salvage.SalvagedEvidence;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
  * Finds the transactions that may have been committed, and will get no commit marker. Whoever
  * aborts one hides its records without truncating any, so no comparison of logs shows that loss.
  */
-public final class DoubtfulTransactions {
+public record DoubtfulTransactions(
+    RecoveryContext context,
+    ClusterHealth health,
+    IncidentHistory incident,
+    SalvagedEvidence salvaged) {
   private static final Comparator<OpenTransaction.Key> ORDER =
       Comparator.comparing(OpenTransaction.Key::id)
           .thenComparingLong(OpenTransaction.Key::producerId)
           .thenComparingLong(OpenTransaction.Key::startOffset);
 
-  private DoubtfulTransactions() {}
-
-  /** Returns an event if the journals have other doubts. Only a saved marker ends a doubt. */
-  public static List<IncidentEvent> news(
-      ClusterHealth health,
-      IncidentHistory incident,
-      List<BlockingTransaction> open,
-      SalvagedEvidence salvaged) {
+  /** Returns an event if the journals have other doubts. */
+  public List<IncidentEvent> news(List<BlockingTransaction> open) throws InterruptedException {
     Set<Doubt> known = incident.observations().hints().inDoubt();
     Map<OpenTransaction.Key, Doubt> doubts = new TreeMap<>(ORDER);
     known.forEach(doubt -> doubts.put(doubt.transaction(), doubt));
     for (BlockingTransaction transaction : open) {
       OpenTransaction.Key key = transaction.open().key();
-      if (mayBeCommitted(transaction, health, incident)) {
+      if (mayBeCommitted(transaction)) {
         int epoch = health.partition(key.id()).orElseThrow().leaderEpoch();
-        doubts.putIfAbsent(key, new Doubt(key, epoch));
+        doubts.putIfAbsent(key, new Doubt(key, epoch, /* aborted= */ false));
       }
     }
-    doubts.values().removeIf(doubt -> hasSavedOutcome(doubt, health, salvaged));
+    doubts.values().removeIf(this::hasSavedOutcome);
+    askLeaders(doubts, open);
     for (PartitionHealth state : health.topic(ClusterHealth.TRANSACTIONS)) {
       if (setBack(state, incident)) {
-        for (OpenTransaction.Key key : salvaged.unfinishedCommits(state.id())) {
-          doubts.put(key, new Doubt(key, ReplicaLog.NO_EPOCH));
+        for (OpenTransaction.Key key : salvaged.unfinishedCommits(state.id()).transactions()) {
+          doubts.put(key, new Doubt(key, ReplicaLog.NO_EPOCH, /* aborted= */ false));
         }
       }
     }
@@ -64,8 +71,7 @@ public final class DoubtfulTransactions {
    * A coordinator keeps only a producer's last transaction. That is a later one if its epoch is
    * newer, and may be if it began after the last record: clients before Kafka 4.0 keep their epoch.
    */
-  private static boolean mayBeCommitted(
-      BlockingTransaction transaction, ClusterHealth health, IncidentHistory incident) {
+  private boolean mayBeCommitted(BlockingTransaction transaction) {
     OpenTransaction open = transaction.open();
     if (open.coordinated().isEmpty()) {
       return transaction.hanging();
@@ -92,13 +98,12 @@ public final class DoubtfulTransactions {
     return last.producerEpoch() > open.producerEpoch() || (lingers && (begunLater || outdated));
   }
 
-  private static boolean setBack(PartitionHealth state, IncidentHistory incident) {
+  static boolean setBack(PartitionHealth state, IncidentHistory incident) {
     return incident.hadLeaderSince(state.id()) && incident.repairs().rolledBack(state);
   }
 
   /** With its saved commit marker, a restore puts a transaction back. */
-  private static boolean hasSavedOutcome(
-      Doubt doubt, ClusterHealth health, SalvagedEvidence salvaged) {
+  private boolean hasSavedOutcome(Doubt doubt) {
     OpenTransaction.Key key = doubt.transaction();
     Optional<PartitionHealth> partition = health.partition(key.id());
     if (key.startOffset() == OpenTransaction.Key.NO_OFFSET || partition.isEmpty()) {
@@ -108,5 +113,64 @@ public final class DoubtfulTransactions {
         .marker(key, partition.get().topicId())
         .filter(marker -> marker.committed() || marker.leaderEpoch() < doubt.leaderEpoch())
         .isPresent();
+  }
+
+  /** Removes the doubts whose records a later commit has made readable, as far as time allows. */
+  private void askLeaders(Map<OpenTransaction.Key, Doubt> doubts, List<BlockingTransaction> open)
+      throws InterruptedException {
+    Map<TopicPartition, Long> stableEnds = new HashMap<>();
+    for (BlockingTransaction transaction : open) {
+      stableEnds.merge(transaction.open().id(), transaction.open().startOffset(), Math::min);
+    }
+    List<Doubt> ended = new ArrayList<>();
+    for (Doubt doubt : doubts.values()) {
+      OpenTransaction.Key key = doubt.transaction();
+      boolean stable =
+          key.startOffset() != OpenTransaction.Key.NO_OFFSET
+              && key.startOffset() < stableEnds.getOrDefault(key.id(), Long.MAX_VALUE);
+      if (stable && !doubt.aborted() && health.hasWorkingLeader(key.id())) {
+        ended.add(doubt);
+      }
+    }
+    if (ended.isEmpty()) {
+      return;
+    }
+    Deadline deadline = context.ticker().after(context.settings().checkTimeout());
+    try (TopicClient client = context.cluster().topicClient()) {
+      for (Doubt doubt : ended) {
+        if (deadline.passed()) {
+          return;
+        }
+        Optional<TopicClient.StableBatch> first = firstBatch(client, doubt);
+        if (first.isPresent() && first.get().aborted()) {
+          doubts.put(
+              doubt.transaction(),
+              new Doubt(doubt.transaction(), doubt.leaderEpoch(), /* aborted= */ true));
+        } else if (first.isPresent()) {
+          doubts.remove(doubt.transaction());
+        }
+      }
+    }
+  }
+
+  /** Empty if the leader does not tell, or has lost the batch to a truncation or the cleaner. */
+  private static Optional<TopicClient.StableBatch> firstBatch(TopicClient client, Doubt doubt)
+      throws InterruptedException {
+    OpenTransaction.Key key = doubt.transaction();
+    try {
+      return client
+          .stableBatch(key.id(), key.startOffset())
+          .filter(first -> begins(first.batch(), doubt));
+    } catch (TopicClient.Failure e) {
+      DebugLog.failure("reading a doubtful transaction", e);
+      return Optional.empty();
+    }
+  }
+
+  private static boolean begins(RecordBatch batch, Doubt doubt) {
+    return batch.baseOffset() == doubt.transaction().startOffset()
+        && batch.producerId() == doubt.transaction().producerId()
+        && batch.partitionLeaderEpoch() <= doubt.leaderEpoch()
+        && !batch.isControlBatch();
   }
 }

@@ -60,7 +60,7 @@ public final class TransactionCheck implements Check {
   public void run(CheckInput evidence, FindingList found) {
     ClusterHealth health = evidence.health();
     addUnread(evidence, found);
-    addSkippedMarkers(evidence, found);
+    addLimits(evidence, found);
     List<BlockingTransaction> hanging = new ArrayList<>();
     List<BlockingTransaction> open = new ArrayList<>();
     List<BlockingTransaction> longRunning = new ArrayList<>();
@@ -120,13 +120,21 @@ public final class TransactionCheck implements Check {
     }
   }
 
-  /**
-   * Once its producer has ended the next transaction, no answer shows that a marker was skipped.
-   */
-  private static void addSkippedMarkers(CheckInput evidence, FindingList found) {
+  /** Once its producer has ended the next transaction, no answer shows that a marker is missing. */
+  private static void addLimits(CheckInput evidence, FindingList found) {
     found.limit(
-        "Kafka 4.4 writes no marker for a commit during an outage, so the producer's next abort hides it. That was not checked in",
-        evidence.incident().withEndedOutage(evidence.producers().used()));
+        "From Kafka 4.3, a transaction that ends during an outage gets no marker, so its producer's next commit or abort decides about it. That was not checked in",
+        evidence.incident().observations().hints().markersUnchecked());
+    List<TopicPartition> unread = new ArrayList<>();
+    for (PartitionHealth state : evidence.health().topic(ClusterHealth.TRANSACTIONS)) {
+      if (DoubtfulTransactions.setBack(state, evidence.incident())
+          && !evidence.salvaged().unfinishedCommits(state.id()).complete()) {
+        unread.add(state.id());
+      }
+    }
+    found.limit(
+        "A truncated commit is aborted wherever it has no marker yet. That was not checked for the records that are not saved, or cannot be read, of",
+        unread);
   }
 
   private static Set<String> names(List<BlockingTransaction> transactions) {

@@ -71,6 +71,7 @@ public final class TransactionsRepair implements Repair {
   private final Set<String> fence;
   private final List<String> stuck;
   private final RepairHistory history;
+  private final boolean coordinatorSetBack;
   private final List<BlockingTransaction> aborts = new ArrayList<>();
   private final List<RepairResult> changes = new ArrayList<>();
 
@@ -90,6 +91,16 @@ public final class TransactionsRepair implements Repair {
         aborts.add(transaction);
       }
     }
+    coordinatorSetBack = aborts.stream().anyMatch(transaction -> setBack(transaction, findings));
+  }
+
+  private static boolean setBack(BlockingTransaction transaction, Findings findings) {
+    return findings.subjects(TransactionCheck.EPOCHS_ROLLED_BACK).contains(transaction.name())
+        || findings
+            .health()
+            .coordinator(ClusterHealth.TRANSACTIONS, transaction.name())
+            .filter(findings.history()::rolledBack)
+            .isPresent();
   }
 
   private Optional<String> blocker(BlockingTransaction transaction, ClusterHealth health) {
@@ -150,6 +161,11 @@ public final class TransactionsRepair implements Repair {
       }
     }
     return false;
+  }
+
+  /** Whether the producers can safely go on. A set-back coordinator hands out an epoch again. */
+  public boolean producersMayResume() {
+    return !coordinatorSetBack;
   }
 
   @Override
