@@ -58,7 +58,7 @@ final class UnknownLossText {
           "which records the leaders kept, since their logs no longer tell. " + BY_SOURCE;
       case NOT_COUNTED -> "what a change of leader truncated, since no log shows it. " + BY_SOURCE;
       case TRANSACTION_CUT ->
-          "whether a committed transaction lacks its marker, so that an abort hides its records. Until retention or the cleaner removes them, a read_uncommitted consumer gets those that the leader has. "
+          "whether a transaction without a marker had been committed. An abort hides its records; until then, its producer's next commit can reveal them. A read_uncommitted consumer gets those that the leader has, until retention or the cleaner removes them. "
               + BY_SOURCE;
       case REPLICA_FLAWED ->
           "what consumers miss if the leader is a replica on %s, or one that has copied its flaw. A check names those that can be replaced. Transactions around a hole can end otherwise there. Save a hole with --verify-leaders. Let an intact replica lead and replace the others; only if there is none, restore it while that replica leads. Keep the saved records until then."

@@ -130,14 +130,13 @@ final class RepairReviewText {
           "THESE TRANSACTIONS MAY BE LIVE. Continue only if their producers are gone: one that is still running fails, or loses these records.");
     }
     warnings.add(
-        "An abort cannot be undone. If a transaction had been committed, read_committed consumers never see its records in these partitions, but do see those in others. Keep their producers stopped while you abort.");
+        "An abort cannot be undone. If a transaction had been committed, read_committed consumers never see its records in these partitions, but do see those in others. To keep such records, copy them first with a read_uncommitted consumer. Keep their producers stopped while you abort.");
     if (transactions.anyLastCommitted()) {
+      String otherWay =
+          " To keep them readable, do not abort yet. Let only that producer, restarted or not, commit again in the partition, and then abort the rest. Its commit reveals all its records from the listed offset on, even those that it had aborted before. If it aborts instead, they are hidden.";
       warnings.add(
-          "A producer's last transaction was COMMITTED, so this may hide acknowledged records. To keep them, copy them first with a read_uncommitted consumer.");
-      if (transactions.producersMayResume()) {
-        warnings.add(
-            "Or do not abort, and let that producer commit again in the partition. That reveals all its records from the listed offset on, even those of a transaction that it had aborted. If it aborts instead, they are hidden.");
-      }
+          "A producer's last transaction was COMMITTED, so this may hide acknowledged records."
+              + (transactions.producersMayResume() ? otherWay : ""));
     }
     return new RepairReview(
         transactions,
@@ -145,10 +144,10 @@ final class RepairReviewText {
             + Words.count(transactions.count(), "transaction"),
         warnings,
         List.of(
-            "Consumers can then read on, up to any other open transaction."
+            "After the abort, consumers can read on, up to any other open transaction."
                 + (transactions.mayBeLive()
                     ? ""
-                    : " Left open, these records would become part of their producer's next commit.")));
+                    : " Without it, these records share the outcome of their producer's next transaction.")));
   }
 
   private static RepairReview review(ProducerEpochRepair raise) {

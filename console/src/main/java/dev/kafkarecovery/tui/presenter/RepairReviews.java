@@ -256,7 +256,7 @@ record RepairReviews(
                       name.isEmpty() ? request : new TransactionsRepair.Request(Set.of(name)),
                       "")));
     }
-    return kind.equals(TransactionCheck.OPEN)
+    return request instanceof TransactionsRepair.Request
         ? List.of(only(ReviewKey.ONLY_ID, "transactional ID", name -> open(kind, request, name)))
         : List.of();
   }

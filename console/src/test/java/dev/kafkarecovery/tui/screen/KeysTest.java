@@ -261,6 +261,22 @@ class KeysTest {
   }
 
   @Test
+  void one_of_several_hanging_transactions_can_be_aborted_alone() {
+    ConsoleRig console = show(Scene.REPAIRS);
+    console
+        .cluster
+        .repairs()
+        .transaction("refunds", new TopicPartition("orders", 0), "CompleteAbort");
+    console.press("down", "c", "y", "lower 2", "enter", "c", "y", "c");
+
+    console.press("^o", "refunds", "enter", "abort 1", "enter");
+
+    assertThat(console.cluster.repairs().open)
+        .extracting(transaction -> transaction.coordinated().orElseThrow().transactionalId())
+        .containsExactly("payouts");
+  }
+
+  @Test
   void a_lost_broker_is_not_waited_for() {
     assertThat(show(Scene.MAIN).window(200, 50).steps()).anyMatch(step -> step.contains("106"));
     assertThat(show(Scene.BROKER_LOST).window(200, 50).steps())
