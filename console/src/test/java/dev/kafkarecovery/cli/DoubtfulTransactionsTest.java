@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -234,18 +235,105 @@ final class DoubtfulTransactionsTest extends RestoreFixture {
   }
 
   @ParameterizedTest
-  @CsvSource({"COMMIT, false", "ABORT, true"})
-  void a_later_marker_that_a_second_election_saves_ends_the_doubt_only_if_it_commits(
-      ControlRecordType type, boolean inDoubt) {
+  @CsvSource({
+    "COMMIT, true, false",
+    "COMMIT, false, true",
+    "ABORT, true, true",
+    "ABORT, false, true"
+  })
+  void a_later_marker_that_a_second_election_saves_ends_the_doubt_only_if_it_had_revealed_it(
+      ControlRecordType type, boolean openAgain, boolean inDoubt) {
+    doubtAndEnd();
+
+    serve(marker(3, 10, 7, type), 11);
+    incident.elect(pay().alive(1, "0:10").onDisk(3, "0:10 3:11").isr(3));
+    if (openAgain) {
+      hang("CompleteCommit", 4, 900);
+    }
+
+    assertThat(topicsInDoubt()).isEqualTo(inDoubt ? List.of("pay") : List.of());
+  }
+
+  private void doubtAndEnd() {
     returnWithoutLoss();
     hang("CompleteCommit", 4, 900);
     verb("check");
     incident.rig.cluster.repairs().open.clear();
+  }
 
-    serve(marker(3, 10, 7, type), 11);
+  @Test
+  void a_truncated_abort_of_a_doubtful_transaction_is_not_its_outcome() {
+    doubtAndEnd();
+    incident.leaderGets(transactional(0, 8, 7, "a b"));
+    leader.aborted.put(7L, 8L);
+    verb("check");
+    serve(marker(3, 10, 7, ControlRecordType.ABORT), 11);
     incident.elect(pay().alive(1, "0:10").onDisk(3, "0:10 3:11").isr(3));
+    hang("CompleteCommit", 4, 900);
+
+    assertThat(verb("check").out()).contains("COMMITTED").doesNotContain("salvaged marker");
+
+    incident.rig.cluster.repairs().open.clear();
+    leader.aborted.clear();
+    assertThat(topicsInDoubt()).as("after the producer's next commit").isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"10, 1, false", "10, 0, true", "9, 1, false", "9, 0, true"})
+  void a_saved_commit_is_not_that_of_an_open_transaction_if_another_began_between_them(
+      long offset, int sequence, boolean inDoubt) {
+    incident.lose(
+        MemoryRecords.withTransactionalRecords(
+            offset, Compression.NONE, 7, (short) 0, sequence, 0, RestoreRig.records("b")),
+        marker(0, offset + 1, 7, ControlRecordType.COMMIT));
+    hang("CompleteCommit", 4, 900);
 
     assertThat(topicsInDoubt()).isEqualTo(inDoubt ? List.of("pay") : List.of());
+  }
+
+  @Test
+  void a_doubtful_transaction_that_is_saved_with_its_abort_counts_as_open() {
+    doubtAndEnd();
+    incident.holds(
+        3,
+        transactional(0, 10, 7, "a"),
+        marker(3, 11, 7, ControlRecordType.ABORT),
+        transactional(3, 12, 7, "b"),
+        marker(3, 13, 7, ControlRecordType.ABORT));
+    incident.elect(pay().alive(1, "0:10").onDisk(3, "0:11 3:14").isr(3));
+
+    verb("restore @saved --with-open-transactions --yes");
+
+    assertThat(incident.restored()).isEqualTo("a");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"LOG_APPEND_TIME, a", "CREATE_TIME, ''"})
+  void equal_events_of_a_reused_epoch_are_only_possibly_resent_without_their_own_timestamps(
+      TimestampType timestamps, String restored) {
+    incident.lose(stamped(0, timestamps), marker(0, 11, 7, ControlRecordType.COMMIT));
+    incident.leaderGets(stamped(9, timestamps), marker(9, 11, 7, ControlRecordType.COMMIT));
+
+    verb("restore @saved --with-possibly-resent --yes");
+
+    assertThat(incident.restored()).isEqualTo(restored);
+  }
+
+  private static MemoryRecords stamped(int epoch, TimestampType timestamps) {
+    MemoryRecords records = transactional(epoch, 10, 7, "a");
+    records.batches().forEach(batch -> batch.setMaxTimestamp(timestamps, RestoreRig.WRITTEN_MS));
+    return records;
+  }
+
+  @Test
+  void an_earlier_save_does_not_cover_the_transaction_states_that_a_second_election_truncates() {
+    serveStates(1, "02 04");
+    electWithStates("@saved");
+    incident.rig.cluster.put(
+        partition(ClusterHealth.TRANSACTIONS, 0).alive(2, "0:10").onDisk(1, "0:10 3:15").isr(1));
+    verb("elect --all-offline-partitions --yes --salvage-dir none");
+
+    assertThat(verb("check").out()).contains("truncated commit");
   }
 
   private void serve(MemoryRecords batch, long end) {

@@ -162,7 +162,7 @@ final class RestoreOriginsTest extends RestoreFixture {
                 OffsetSet.EMPTY,
                 Set.of(),
                 Map.of(),
-                Set.of()),
+                List.of()),
             List.of(),
             List.of(),
             /* dismissed= */ false);

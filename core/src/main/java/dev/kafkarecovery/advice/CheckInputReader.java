@@ -112,8 +112,7 @@ final class CheckInputReader {
                     .run(seen, health, search.searched(), found::notJournalled),
                 health,
                 found);
-    List<BlockingTransaction> open =
-        transactions.judge(producers, incident.repairs(), salvaged(incident));
+    List<BlockingTransaction> open = transactions.judge(producers, incident, salvaged(incident));
     incident =
         context.withEvents(
             incident,

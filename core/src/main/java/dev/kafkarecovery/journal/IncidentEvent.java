@@ -8,8 +8,8 @@ import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.cluster.EmptiedLog;
 import dev.kafkarecovery.cluster.FlawedReplica;
 import dev.kafkarecovery.cluster.LogTail;
-import dev.kafkarecovery.cluster.OpenTransaction;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.cluster.TransactionDoubt;
 import dev.kafkarecovery.cluster.Uptimes;
 import dev.kafkarecovery.common.Chunks;
 import dev.kafkarecovery.journal.file.Journal;
@@ -139,15 +139,7 @@ public sealed interface IncidentEvent {
       implements IncidentEvent {}
 
   /** Transactions that may have been committed without a marker. Replaces the last such event. */
-  record TransactionsInDoubt(List<Doubt> doubts) implements IncidentEvent {
-    /**
-     * One transaction in one partition.
-     *
-     * @param leaderEpoch the partition's when the doubt arose; no abort since then settles it
-     * @param aborted whether the partition's leader has shown its records as aborted since
-     */
-    public record Doubt(OpenTransaction.Key transaction, int leaderEpoch, boolean aborted) {}
-  }
+  record TransactionsInDoubt(List<TransactionDoubt> doubts) implements IncidentEvent {}
 
   /** The unclean elections that no source has proven or ruled out. Replaces the last such event. */
   record ElectionsSuspected(List<Suspicion> open) implements IncidentEvent {

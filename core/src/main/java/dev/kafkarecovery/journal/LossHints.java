@@ -1,10 +1,9 @@
 package dev.kafkarecovery.journal;
 
-import dev.kafkarecovery.cluster.OpenTransaction;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.cluster.TransactionDoubt;
 import dev.kafkarecovery.journal.IncidentEvent.ElectionsSuspected.Suspicion;
 import dev.kafkarecovery.journal.IncidentEvent.LeaderVerified;
-import dev.kafkarecovery.journal.IncidentEvent.TransactionsInDoubt.Doubt;
 import dev.kafkarecovery.ledger.UnknownLoss;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -37,7 +36,7 @@ public final class LossHints {
   private final FlawedReplicas flawed = new FlawedReplicas();
   private final Set<TopicPartition> transactional = new HashSet<>();
   private final Set<TopicPartition> markersUnchecked = new TreeSet<>();
-  private Map<TopicPartition, List<Doubt>> inDoubt = Map.of();
+  private Map<TopicPartition, List<TransactionDoubt>> inDoubt = Map.of();
 
   /** By node, the partitions on its disk that the cluster lacks. */
   private final Map<Integer, List<TopicPartition>> aheadOfControllers = new HashMap<>();
@@ -119,17 +118,12 @@ public final class LossHints {
   }
 
   /** Returns the transactions that may have been committed without a marker. */
-  public Set<Doubt> inDoubt() {
+  public Set<TransactionDoubt> inDoubt() {
     return inDoubt.values().stream().flatMap(List::stream).collect(Collectors.toSet());
   }
 
-  List<OpenTransaction.Key> inDoubt(TopicPartition id) {
-    return inDoubt.getOrDefault(id, List.of()).stream().map(Doubt::transaction).toList();
-  }
-
-  /** Returns the producers of a partition's transactions that are in doubt. */
-  Set<Long> producersInDoubt(TopicPartition id) {
-    return inDoubt(id).stream().map(OpenTransaction.Key::producerId).collect(Collectors.toSet());
+  public List<TransactionDoubt> inDoubt(TopicPartition id) {
+    return inDoubt.getOrDefault(id, List.of());
   }
 
   public boolean aheadOfControllers(int node) {

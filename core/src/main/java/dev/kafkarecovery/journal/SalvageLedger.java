@@ -301,6 +301,16 @@ public final class SalvageLedger {
         .orElse(tail.to());
   }
 
+  /** Whether every record that a partition is known or feared to have lost is saved. */
+  public boolean allSaved(TopicPartition id) {
+    RecordTotals totals = summary(id).totals();
+    long unsaved =
+        totals.count(RecordTotals.Term.UNSAVED)
+            + totals.count(RecordTotals.Term.ON_DISKS)
+            + totals.untracked();
+    return unsaved == 0 && totals.unknowns().isEmpty();
+  }
+
   public KnownRecords known(TopicPartition id) {
     PartitionAccount account = accountOf(id);
     SavedStatuses statuses = account.statuses();
@@ -315,7 +325,7 @@ public final class SalvageLedger {
         ambiguous ? OffsetSet.EMPTY : statuses.ledger().mayBePurged(),
         account.unreadOutages(),
         ambiguous ? Map.of() : statuses.ledger().emptiedAt(),
-        history.observations().hints().producersInDoubt(id));
+        history.observations().hints().inDoubt(id));
   }
 
   /**

@@ -2,6 +2,8 @@ package dev.kafkarecovery.salvage;
 
 import dev.kafkarecovery.cluster.EpochRange;
 import dev.kafkarecovery.cluster.OffsetSet;
+import dev.kafkarecovery.cluster.TransactionDoubt;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -18,7 +20,7 @@ import java.util.Set;
  * @param mayBePurged records that the in-sync replicas had deleted, or may have
  * @param unreadOutages the leader epochs of the outages at which an unread log may have had more
  * @param emptiedAt the offsets at which logs were empty, each with a leader epoch of that time
- * @param producersInDoubt those with a transaction that may have been committed without a marker
+ * @param inDoubt the transactions that may have been committed without a marker
  */
 public record KnownRecords(
     OffsetSet current,
@@ -29,7 +31,7 @@ public record KnownRecords(
     OffsetSet mayBePurged,
     Set<Integer> unreadOutages,
     Map<Long, Integer> emptiedAt,
-    Set<Long> producersInDoubt) {
+    List<TransactionDoubt> inDoubt) {
   public static final KnownRecords NONE =
       new KnownRecords(
           OffsetSet.EMPTY,
@@ -40,7 +42,7 @@ public record KnownRecords(
           OffsetSet.EMPTY,
           Set.of(),
           Map.of(),
-          Set.of());
+          List.of());
 
   /**
    * Whether a leader's log begins behind a record without having deleted it, because an emptied log

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.kafka.common.KafkaException;
@@ -69,7 +70,10 @@ public final class SalvagedEvidence {
     }
   }
 
-  /** The first marker of this producer after the transaction's start, if all replicas agree. */
+  /**
+   * The first saved marker of this producer, if all replicas agree. Empty if another of its
+   * transactions is seen to begin before that, since the marker is then the later one's.
+   */
   public Optional<Marker> marker(OpenTransaction.Key open, String topicId) {
     return markers.computeIfAbsent(open, key -> findMarker(open, topicId));
   }
@@ -81,12 +85,39 @@ public final class SalvagedEvidence {
       // The transaction must have begun in the part of the log that both histories share.
       if (range.topicId().equals(topicId)
           && open.startOffset() < range.from()
-          && source.saved().deleted().isEmpty()) {
-        scan(source, batch -> !takeMarker(batch, open.producerId(), found));
+          && source.saved().deleted().isEmpty()
+          && !headBeginsAnother(source, open)) {
+        scan(
+            source,
+            batch -> !beginsAnother(batch, open) && !takeMarker(batch, open.producerId(), found));
       }
     }
     Optional<Marker> first = found.stream().min(Comparator.comparingInt(Marker::leaderEpoch));
     return first.filter(marker -> found.stream().allMatch(marker::sameEnd));
+  }
+
+  private static boolean headBeginsAnother(Source source, OpenTransaction.Key open) {
+    AtomicBoolean found = new AtomicBoolean();
+    try {
+      TransactionHeads.forEach(
+          source.directory(),
+          source.saved(),
+          batch -> {
+            if (beginsAnother(batch, open)) {
+              found.set(true);
+            }
+          });
+    } catch (SalvageException | KafkaException unreadable) {
+      return true;
+    }
+    return found.get();
+  }
+
+  private static boolean beginsAnother(RecordBatch batch, OpenTransaction.Key open) {
+    return batch.producerId() == open.producerId()
+        && batch.baseOffset() > open.startOffset()
+        && !batch.isControlBatch()
+        && batch.baseSequence() == 0;
   }
 
   /** False if the batch is no marker of this producer. */

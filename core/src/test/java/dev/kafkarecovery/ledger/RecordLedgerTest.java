@@ -163,7 +163,7 @@ final class RecordLedgerTest {
     OffsetSet none = OffsetSet.EMPTY;
     KnownRecords known =
         new KnownRecords(
-            none, none, none, none, none, OffsetSet.of(2, 0, 30), Set.of(), Map.of(), Set.of());
+            none, none, none, none, none, OffsetSet.of(2, 0, 30), Set.of(), Map.of(), List.of());
 
     assertThat(
             List.of(known.mayBePurged(1, 29), known.mayBePurged(1, 30), known.mayBePurged(3, 29)))

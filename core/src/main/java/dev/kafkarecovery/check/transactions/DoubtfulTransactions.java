@@ -7,10 +7,10 @@ import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.cluster.TransactionDoubt;
 import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.journal.IncidentEvent;
-import dev.kafkarecovery.journal.IncidentEvent.TransactionsInDoubt.Doubt;
 import dev.kafkarecovery.journal.IncidentHistory;
 import dev.kafkarecovery.journal.repairs.BlockingTransaction;
 import dev.kafkarecovery.operation.RecoveryContext;
@@ -42,22 +42,26 @@ public record DoubtfulTransactions(
 
   /** Returns an event if the journals have other doubts. */
   public List<IncidentEvent> news(List<BlockingTransaction> open) throws InterruptedException {
-    Set<Doubt> known = incident.observations().hints().inDoubt();
-    Map<OpenTransaction.Key, Doubt> doubts = new TreeMap<>(ORDER);
+    Set<TransactionDoubt> known = incident.observations().hints().inDoubt();
+    Map<OpenTransaction.Key, TransactionDoubt> doubts = new TreeMap<>(ORDER);
     known.forEach(doubt -> doubts.put(doubt.transaction(), doubt));
     for (BlockingTransaction transaction : open) {
       OpenTransaction.Key key = transaction.open().key();
-      if (mayBeCommitted(transaction)) {
+      // A second election can truncate the abort.
+      doubts.computeIfPresent(key, (same, doubt) -> doubt.withAborted(false));
+      if (transaction.marker().isPresent()) {
+        doubts.remove(key);
+      } else if (mayBeCommitted(transaction)) {
         int epoch = health.partition(key.id()).orElseThrow().leaderEpoch();
-        doubts.putIfAbsent(key, new Doubt(key, epoch, /* aborted= */ false));
+        doubts.putIfAbsent(key, new TransactionDoubt(key, epoch, /* aborted= */ false));
       }
     }
-    doubts.values().removeIf(this::hasSavedOutcome);
+    doubts.values().removeIf(this::hasEarlierMarker);
     askLeaders(doubts, open);
     for (PartitionHealth state : health.topic(ClusterHealth.TRANSACTIONS)) {
       if (setBack(state, incident)) {
         for (OpenTransaction.Key key : salvaged.unfinishedCommits(state.id()).transactions()) {
-          doubts.put(key, new Doubt(key, ReplicaLog.NO_EPOCH, /* aborted= */ false));
+          doubts.put(key, new TransactionDoubt(key, ReplicaLog.NO_EPOCH, /* aborted= */ false));
         }
       }
     }
@@ -102,8 +106,26 @@ public record DoubtfulTransactions(
     return incident.hadLeaderSince(state.id()) && incident.repairs().rolledBack(state);
   }
 
-  /** With its saved commit marker, a restore puts a transaction back. */
-  private boolean hasSavedOutcome(Doubt doubt) {
+  /**
+   * Returns the saved marker that tells how an open transaction had ended. With a commit marker, a
+   * restore puts it back. An abort since a doubt arose may have been this tool's own.
+   */
+  static Optional<SalvagedEvidence.Marker> savedOutcome(
+      OpenTransaction.Key open, Optional<SalvagedEvidence.Marker> saved, IncidentHistory incident) {
+    for (TransactionDoubt doubt : incident.observations().hints().inDoubt(open.id())) {
+      if (doubt.transaction().equals(open)) {
+        return saved.filter(marker -> marker.committed() || precedes(marker, doubt));
+      }
+    }
+    return saved;
+  }
+
+  private static boolean precedes(SalvagedEvidence.Marker marker, TransactionDoubt doubt) {
+    return marker.leaderEpoch() < doubt.leaderEpoch();
+  }
+
+  /** Once a transaction has ended, a later saved marker may be that of any later transaction. */
+  private boolean hasEarlierMarker(TransactionDoubt doubt) {
     OpenTransaction.Key key = doubt.transaction();
     Optional<PartitionHealth> partition = health.partition(key.id());
     if (key.startOffset() == OpenTransaction.Key.NO_OFFSET || partition.isEmpty()) {
@@ -111,19 +133,20 @@ public record DoubtfulTransactions(
     }
     return salvaged
         .marker(key, partition.get().topicId())
-        .filter(marker -> marker.committed() || marker.leaderEpoch() < doubt.leaderEpoch())
+        .filter(marker -> precedes(marker, doubt))
         .isPresent();
   }
 
   /** Removes the doubts whose records a later commit has made readable, as far as time allows. */
-  private void askLeaders(Map<OpenTransaction.Key, Doubt> doubts, List<BlockingTransaction> open)
+  private void askLeaders(
+      Map<OpenTransaction.Key, TransactionDoubt> doubts, List<BlockingTransaction> open)
       throws InterruptedException {
     Map<TopicPartition, Long> stableEnds = new HashMap<>();
     for (BlockingTransaction transaction : open) {
       stableEnds.merge(transaction.open().id(), transaction.open().startOffset(), Math::min);
     }
-    List<Doubt> ended = new ArrayList<>();
-    for (Doubt doubt : doubts.values()) {
+    List<TransactionDoubt> ended = new ArrayList<>();
+    for (TransactionDoubt doubt : doubts.values()) {
       OpenTransaction.Key key = doubt.transaction();
       boolean stable =
           key.startOffset() != OpenTransaction.Key.NO_OFFSET
@@ -137,15 +160,13 @@ public record DoubtfulTransactions(
     }
     Deadline deadline = context.ticker().after(context.settings().checkTimeout());
     try (TopicClient client = context.cluster().topicClient()) {
-      for (Doubt doubt : ended) {
+      for (TransactionDoubt doubt : ended) {
         if (deadline.passed()) {
           return;
         }
         Optional<TopicClient.StableBatch> first = firstBatch(client, doubt);
         if (first.isPresent() && first.get().aborted()) {
-          doubts.put(
-              doubt.transaction(),
-              new Doubt(doubt.transaction(), doubt.leaderEpoch(), /* aborted= */ true));
+          doubts.put(doubt.transaction(), doubt.withAborted(true));
         } else if (first.isPresent()) {
           doubts.remove(doubt.transaction());
         }
@@ -154,8 +175,8 @@ public record DoubtfulTransactions(
   }
 
   /** Empty if the leader does not tell, or has lost the batch to a truncation or the cleaner. */
-  private static Optional<TopicClient.StableBatch> firstBatch(TopicClient client, Doubt doubt)
-      throws InterruptedException {
+  private static Optional<TopicClient.StableBatch> firstBatch(
+      TopicClient client, TransactionDoubt doubt) throws InterruptedException {
     OpenTransaction.Key key = doubt.transaction();
     try {
       return client
@@ -167,7 +188,7 @@ public record DoubtfulTransactions(
     }
   }
 
-  private static boolean begins(RecordBatch batch, Doubt doubt) {
+  private static boolean begins(RecordBatch batch, TransactionDoubt doubt) {
     return batch.baseOffset() == doubt.transaction().startOffset()
         && batch.producerId() == doubt.transaction().producerId()
         && batch.partitionLeaderEpoch() <= doubt.leaderEpoch()

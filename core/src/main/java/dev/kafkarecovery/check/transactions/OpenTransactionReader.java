@@ -6,6 +6,7 @@ import dev.kafkarecovery.cluster.OpenTransaction;
 import dev.kafkarecovery.cluster.OpenTransactions;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.journal.IncidentHistory;
 import dev.kafkarecovery.journal.repairs.BlockingTransaction;
 import dev.kafkarecovery.journal.repairs.RepairHistory;
 import dev.kafkarecovery.operation.RecoveryContext;
@@ -45,8 +46,9 @@ public record OpenTransactionReader(RecoveryContext context, ClusterHealth healt
   }
 
   public List<BlockingTransaction> judge(
-      OpenTransactions open, RepairHistory past, SalvagedEvidence salvaged)
+      OpenTransactions open, IncidentHistory incident, SalvagedEvidence salvaged)
       throws InterruptedException {
+    RepairHistory past = incident.repairs();
     Map<TopicPartition, Set<Integer>> epochs = new HashMap<>();
     Map<Long, Long> lastWrites = new HashMap<>();
     for (OpenTransaction transaction : open.open()) {
@@ -91,9 +93,10 @@ public record OpenTransactionReader(RecoveryContext context, ClusterHealth healt
                 ? BlockingTransaction.Age.EARLIER_LEADER
                 : BlockingTransaction.Age.OLD;
       }
-      judged.add(
-          BlockingTransaction.of(
-              transaction, age, salvaged.marker(transaction.key(), partition.topicId())));
+      Optional<SalvagedEvidence.Marker> marker =
+          DoubtfulTransactions.savedOutcome(
+              transaction.key(), salvaged.marker(transaction.key(), partition.topicId()), incident);
+      judged.add(BlockingTransaction.of(transaction, age, marker));
     }
     return judged;
   }

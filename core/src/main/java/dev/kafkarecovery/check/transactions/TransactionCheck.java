@@ -128,13 +128,19 @@ public final class TransactionCheck implements Check {
     List<TopicPartition> unread = new ArrayList<>();
     for (PartitionHealth state : evidence.health().topic(ClusterHealth.TRANSACTIONS)) {
       if (DoubtfulTransactions.setBack(state, evidence.incident())
-          && !evidence.salvaged().unfinishedCommits(state.id()).complete()) {
+          && !allRead(state.id(), evidence)) {
         unread.add(state.id());
       }
     }
     found.limit(
         "A truncated commit is aborted wherever it has no marker yet. That was not checked for the records that are not saved, or cannot be read, of",
         unread);
+  }
+
+  /** Whether all that elections have truncated from a partition is saved, and could be read. */
+  private static boolean allRead(TopicPartition id, CheckInput evidence) {
+    return evidence.incident().salvage().allSaved(id)
+        && evidence.salvaged().unfinishedCommits(id).complete();
   }
 
   private static Set<String> names(List<BlockingTransaction> transactions) {

@@ -21,6 +21,14 @@ record Fingerprint(long high, long low) {
         withProducerAndHeaders(high, record), SpillMap.mix(SpillMap.mix(low, position), created));
   }
 
+  /**
+   * Whether an equal {@link #sentAs} proves a retry. A set-back coordinator gives a transactional
+   * producer an epoch again, and then only its own timestamps tell equal events apart.
+   */
+  static boolean provesRetry(SalvagedRecord record) {
+    return record.kind() == SalvagedRecord.Kind.PLAIN || !record.appendTime();
+  }
+
   /** Adds all that a retry in a new producer epoch keeps. */
   Fingerprint createdAs(SalvagedRecord record) {
     return new Fingerprint(

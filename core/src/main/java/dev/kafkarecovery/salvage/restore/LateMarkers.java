@@ -1,5 +1,6 @@
 package dev.kafkarecovery.salvage.restore;
 
+import dev.kafkarecovery.cluster.TransactionDoubt;
 import dev.kafkarecovery.salvage.SalvagedRecord;
 import dev.kafkarecovery.salvage.SalvagedRecord.Kind;
 import dev.kafkarecovery.salvage.SalvagedRecord.Position;
@@ -17,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BinaryOperator;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
@@ -34,8 +36,8 @@ final class LateMarkers {
 
   private final Set<RangeOutline> inSync = new HashSet<>();
 
-  /** The producers whose abort on the leader may have ended a committed transaction. */
-  private final Set<Long> inDoubt;
+  /** By producer, the transactions that may have been committed before they were aborted. */
+  private final Map<Long, List<TransactionDoubt>> inDoubt;
 
   /** For each leader epoch that is not passed yet, the range that has most of it. */
   private final TreeMap<Integer, RangeOutline> ahead = new TreeMap<>();
@@ -50,7 +52,9 @@ final class LateMarkers {
    * @param home the source of the ranges; empty if there are none
    */
   LateMarkers(List<RangeOutline> ranges, Optional<RestoreTask.Source> home) {
-    inDoubt = home.map(source -> source.known().producersInDoubt()).orElse(Set.of());
+    inDoubt =
+        home.map(source -> source.known().inDoubt()).orElse(List.of()).stream()
+            .collect(Collectors.groupingBy(doubt -> doubt.transaction().producerId()));
     NavigableSet<Integer> outages =
         home.map(RestoreTask.Source::lossyOutages).orElseGet(TreeSet::new);
     ranges.stream().filter(range -> home.orElseThrow().inSync(range)).forEach(inSync::add);
@@ -87,7 +91,7 @@ final class LateMarkers {
     }
     boolean doubtfulAbort =
         batch.isControlBatch()
-            && inDoubt.contains(batch.producerId())
+            && inDoubt.containsKey(batch.producerId())
             && TransactionOutcomes.marker(batch) == Kind.ABORT_MARKER;
     if (doubtfulAbort) {
       open.remove(batch.producerId());
@@ -179,6 +183,19 @@ final class LateMarkers {
   }
 
   SalvagedRecord resolve(SalvagedRecord record) {
+    SalvagedRecord resolved = withLateMarker(record);
+    if (resolved.kind() == Kind.ABORTED) {
+      Position at = record.position();
+      for (TransactionDoubt doubt : inDoubt.getOrDefault(record.producerId(), List.of())) {
+        if (doubt.covers(record.producerId(), at.leaderEpoch(), at.offset())) {
+          return record.withKind(Kind.OPEN);
+        }
+      }
+    }
+    return resolved;
+  }
+
+  private SalvagedRecord withLateMarker(SalvagedRecord record) {
     if (record.kind() != Kind.PLAIN) {
       for (Ended end : ended.getOrDefault(record.producerId(), List.of())) {
         if (end.first().compareTo(record.position()) <= 0

@@ -279,7 +279,7 @@ final class RecordClassifier implements AutoCloseable {
         return true;
       }
     }
-    if (!severalEpochs || record.producerId() < 0) {
+    if (!severalEpochs || record.producerId() < 0 || !Fingerprint.provesRetry(record)) {
       return false;
     }
     Fingerprint sent = Fingerprint.of(record).sentAs(record);

@@ -128,7 +128,7 @@ final class Resends implements AutoCloseable {
     if (record.producerId() >= 0) {
       boolean inNewEpoch = amongTheLast(content.createdAs(record)) && record.kind() == Kind.PLAIN;
       if (inNewEpoch || tally(content.sentAs(record)) != 0) {
-        return RecordStatus.RESENT;
+        return Fingerprint.provesRetry(record) ? RecordStatus.RESENT : RecordStatus.POSSIBLY_RESENT;
       }
       if (nextSequences.get(record.producerId(), record.producerEpoch()) > record.sequence()) {
         // The same session went on, and a retry would have kept its sequence.
