@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
-import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
  * Reads and appends record batches at partition leaders. Each call is one attempt, so the caller
@@ -64,7 +63,8 @@ public interface TopicClient extends AutoCloseable {
   record Fetched(ByteBuffer batches, long logStart, long highWatermark) {}
 
   /** The first batch that a {@code read_committed} consumer fetches, and whether it drops that. */
-  record StableBatch(RecordBatch batch, boolean aborted) {}
+  record StableBatch(
+      long baseOffset, int leaderEpoch, long producerId, boolean marker, boolean aborted) {}
 
   /** What a leader remembers of a producer. */
   record ProducerState(int lastSequence, OptionalLong openTransaction) {}

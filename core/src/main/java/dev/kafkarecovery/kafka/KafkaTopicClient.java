@@ -280,7 +280,13 @@ final class KafkaTopicClient implements TopicClient {
                 && transaction.firstOffset() <= batch.lastOffset();
       }
     }
-    return Optional.of(new StableBatch(batch, aborted));
+    return Optional.of(
+        new StableBatch(
+            batch.baseOffset(),
+            batch.partitionLeaderEpoch(),
+            batch.producerId(),
+            batch.isControlBatch(),
+            aborted));
   }
 
   private FetchResponseData.PartitionData consume(

@@ -157,7 +157,13 @@ public final class FakeTopics implements TopicClient {
     }
     return Optional.ofNullable(
             MemoryRecords.readableRecords(fetch(id, offset).batches()).firstBatch())
-        .map(batch -> new StableBatch(batch, aborted.containsKey(batch.producerId())));
+        .map(batch ->
+            new StableBatch(
+                batch.baseOffset(),
+                batch.partitionLeaderEpoch(),
+                batch.producerId(),
+                batch.isControlBatch(),
+                aborted.containsKey(batch.producerId())));
   }
 
   @Override

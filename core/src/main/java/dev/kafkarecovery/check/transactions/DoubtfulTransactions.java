@@ -24,7 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
  * Finds the transactions that may have been committed, and will get no commit marker. Whoever
@@ -179,19 +178,17 @@ public record DoubtfulTransactions(
       TopicClient client, TransactionDoubt doubt) throws InterruptedException {
     OpenTransaction.Key key = doubt.transaction();
     try {
-      return client
-          .stableBatch(key.id(), key.startOffset())
-          .filter(first -> begins(first.batch(), doubt));
+      return client.stableBatch(key.id(), key.startOffset()).filter(first -> begins(first, doubt));
     } catch (TopicClient.Failure e) {
       DebugLog.failure("reading a doubtful transaction", e);
       return Optional.empty();
     }
   }
 
-  private static boolean begins(RecordBatch batch, TransactionDoubt doubt) {
+  private static boolean begins(TopicClient.StableBatch batch, TransactionDoubt doubt) {
     return batch.baseOffset() == doubt.transaction().startOffset()
         && batch.producerId() == doubt.transaction().producerId()
-        && batch.partitionLeaderEpoch() <= doubt.leaderEpoch()
-        && !batch.isControlBatch();
+        && batch.leaderEpoch() <= doubt.leaderEpoch()
+        && !batch.marker();
   }
 }
