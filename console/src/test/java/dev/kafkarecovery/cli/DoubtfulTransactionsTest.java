@@ -51,13 +51,7 @@ final class DoubtfulTransactionsTest extends RestoreFixture {
   }
 
   private List<String> topicsInDoubt() {
-    List<String> topics = new ArrayList<>();
-    for (JsonNode unknown : verb("check --output json").tree().at("/netResult/unknown")) {
-      if (unknown.get("cause").asText().equals("TRANSACTION_CUT")) {
-        unknown.get("topics").forEach(topic -> topics.add(topic.asText()));
-      }
-    }
-    return topics;
+    return JsonDocument.unknownTopics(verb("check --output json").tree(), "TRANSACTION_CUT");
   }
 
   private void hang(String state, int epoch, long startedMs) {
@@ -159,6 +153,18 @@ final class DoubtfulTransactionsTest extends RestoreFixture {
   }
 
   @ParameterizedTest
+  @CsvSource({"10, false", "15, true"})
+  void the_review_puts_a_rewind_before_a_further_commit(long groupOffset, boolean waits) {
+    incident.rig.cluster.repairs().committed("billing", PAY, groupOffset);
+    incident.elect(pay().alive(1, "0:10").onDisk(3, "0:10").isr(3));
+    hang("CompleteCommit", 4, 900);
+
+    Rig.Run review = verb("repair transactions --dry-run");
+
+    assertThat((review.out() + review.err()).contains("earlier steps")).isEqualTo(waits);
+  }
+
+  @ParameterizedTest
   @CsvSource({
     "8, 7, 0, false, false",
     "8, 7, 0, true, true",
@@ -183,11 +189,12 @@ final class DoubtfulTransactionsTest extends RestoreFixture {
         .isEqualTo(inDoubt);
   }
 
-  @Test
-  void a_leader_is_asked_only_once_about_an_aborted_transaction() {
+  @ParameterizedTest
+  @ValueSource(longs = {8, 9})
+  void a_leader_is_asked_only_once_about_a_first_batch_that_is_aborted_or_gone(long firstOffset) {
     returnWithoutLoss();
     hang("CompleteCommit", 4, 900);
-    incident.leaderGets(transactional(0, 8, 7, "a"));
+    incident.leaderGets(transactional(0, firstOffset, 7, "a"));
     verb("check");
     incident.rig.cluster.repairs().open.clear();
     leader.aborted.put(7L, 8L);
@@ -301,6 +308,10 @@ final class DoubtfulTransactionsTest extends RestoreFixture {
         transactional(3, 12, 7, "b"),
         marker(3, 13, 7, ControlRecordType.ABORT));
     incident.elect(pay().alive(1, "0:10").onDisk(3, "0:11 3:14").isr(3));
+
+    JsonNode counted = verb("check --output json").tree().at("/netResult/counted");
+    assertThat(counted.get("saved").asLong()).as("left to a restore").isEqualTo(1);
+    assertThat(counted.get("leftOut").asLong()).as("aborted").isEqualTo(1);
 
     verb("restore @saved --with-open-transactions --yes");
 

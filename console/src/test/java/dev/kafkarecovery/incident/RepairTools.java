@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.kafkarecovery.cli.JsonDocument;
 import dev.kafkarecovery.lab.Lab;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -65,13 +66,7 @@ record RepairTools(Path folder, Lab lab) {
             "check",
             "--bootstrap-server=" + lab.bootstrapServers(),
             "--output=json");
-    List<String> topics = new ArrayList<>();
-    for (JsonNode unknown : new ObjectMapper().readTree(run.out()).at("/netResult/unknown")) {
-      if (unknown.get("cause").asText().equals(cause)) {
-        unknown.get("topics").forEach(topic -> topics.add(topic.asText()));
-      }
-    }
-    return topics;
+    return JsonDocument.unknownTopics(new ObjectMapper().readTree(run.out()), cause);
   }
 
   static String[] transactions(List<String> fenced) {

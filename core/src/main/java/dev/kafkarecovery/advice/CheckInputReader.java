@@ -147,8 +147,12 @@ final class CheckInputReader {
   private List<IncidentEvent> transactionsSeen(
       ClusterHealth health, IncidentHistory history, OpenTransactions producers)
       throws InterruptedException {
-    List<TopicPartition> ids = new ArrayList<>(history.withEndedOutage(producers.used()));
-    ids.removeIf(history.observations().hints()::transactional);
+    List<TopicPartition> ids =
+        producers.used().stream()
+            .filter(history::hadLeaderSince)
+            .filter(id -> !history.observations().hints().transactional(id))
+            .sorted()
+            .toList();
     if (ids.isEmpty()) {
       return List.of();
     }

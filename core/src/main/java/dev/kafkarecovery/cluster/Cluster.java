@@ -99,6 +99,11 @@ public interface Cluster extends AutoCloseable {
   /** A new client for the records in partitions, which the caller closes. Does not block. */
   TopicClient topicClient();
 
+  /**
+   * A new client like {@link #topicClient()} that waits no longer for a silent broker than this.
+   */
+  TopicClient topicClient(Duration timeLimit);
+
   /** The reads and changes that follow the elections. Does not block. */
   ClusterRepairs repairs();
 

@@ -412,11 +412,6 @@ public final class IncidentHistory {
         || (outages.containsKey(id) && outages.get(id).get(0).state() != Outage.State.OFFLINE);
   }
 
-  /** Returns those of the partitions for which {@link #hadLeaderSince} holds, in order. */
-  public List<TopicPartition> withEndedOutage(Collection<TopicPartition> ids) {
-    return ids.stream().filter(this::hadLeaderSince).sorted().toList();
-  }
-
   /** The partitions whose records the incident's totals count. */
   public Set<TopicPartition> concerned() {
     Set<TopicPartition> ids = new HashSet<>(outages.keySet());

@@ -128,7 +128,8 @@ final class PartitionAccount {
             ledger,
             served,
             CutCopies.of(copies, ledger.dropped(), filed.union(served), ledger.onDisks()),
-            outages);
+            outages,
+            history.observations().hints().inDoubt(id));
   }
 
   /**

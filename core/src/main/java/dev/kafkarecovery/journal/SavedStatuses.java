@@ -1,6 +1,7 @@
 package dev.kafkarecovery.journal;
 
 import dev.kafkarecovery.cluster.OffsetSet;
+import dev.kafkarecovery.cluster.TransactionDoubt;
 import dev.kafkarecovery.journal.IncidentEvent.Restored;
 import dev.kafkarecovery.journal.IncidentEvent.Saved;
 import dev.kafkarecovery.ledger.CutCopies;
@@ -27,7 +28,8 @@ record SavedStatuses(
     RecordLedger ledger,
     OffsetSet served,
     CutCopies copies,
-    List<Outage> outages) {
+    List<Outage> outages,
+    List<TransactionDoubt> inDoubt) {
   /** The findings that rest on records which the target had. */
   private static final Set<RecordStatus> BY_TARGET =
       Set.of(
@@ -124,6 +126,15 @@ record SavedStatuses(
 
   private List<StatusRange> whenSaved(Saved save, OffsetSet abandoned, OffsetSet mayBePurged) {
     List<StatusRange> statuses = PartitionEvents.statuses(save);
+    // The journal has no producer IDs, so only a restore tells these from other aborted records.
+    for (TransactionDoubt doubt : inDoubt) {
+      statuses =
+          recast(
+              statuses,
+              status -> status == RecordStatus.ABORTED,
+              doubt.among(offsets(statuses)),
+              RecordStatus.PENDING);
+    }
     statuses = recast(statuses, any -> true, served, RecordStatus.NOT_TRUNCATED);
     statuses =
         recast(

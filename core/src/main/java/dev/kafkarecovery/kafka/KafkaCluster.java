@@ -25,6 +25,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
+import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -324,7 +326,16 @@ public final class KafkaCluster implements Cluster {
 
   @Override
   public TopicClient topicClient() {
-    return new KafkaTopicClient(settings);
+    return new KafkaTopicClient(settings, requestTimeout());
+  }
+
+  @Override
+  public TopicClient topicClient(Duration timeLimit) {
+    return new KafkaTopicClient(settings, Collections.min(List.of(timeLimit, requestTimeout())));
+  }
+
+  private Duration requestTimeout() {
+    return Duration.ofMillis(settings.config().getInt(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG));
   }
 
   @Override

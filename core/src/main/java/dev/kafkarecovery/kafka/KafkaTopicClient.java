@@ -19,7 +19,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.PartitionInfo;
@@ -71,10 +70,9 @@ final class KafkaTopicClient implements TopicClient {
   private final LeaderRouter router;
   private final RunningTransactions transactions;
 
-  KafkaTopicClient(ClientSettings settings) {
+  KafkaTopicClient(ClientSettings settings, Duration timeLimit) {
     this.settings = settings;
-    timeLimit =
-        Duration.ofMillis(settings.config().getInt(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG));
+    this.timeLimit = timeLimit;
     router = new LeaderRouter(settings, timeLimit);
     transactions = new RunningTransactions(router);
   }
@@ -241,30 +239,13 @@ final class KafkaTopicClient implements TopicClient {
   @Override
   public Map<Long, Long> abortedAt(TopicPartition partition, long offset)
       throws InterruptedException {
-    FetchResponseData.PartitionData data =
-        consume(partition, offset, 1, IsolationLevel.READ_COMMITTED);
-    Map<Long, Long> aborted = new HashMap<>();
-    if (data.errorCode() != Errors.OFFSET_OUT_OF_RANGE.code()) {
-      router.check(data.errorCode(), null);
-      if (data.abortedTransactions() != null) {
-        data.abortedTransactions().stream()
-            .filter(transaction -> transaction.firstOffset() < offset)
-            .forEach(
-                transaction -> aborted.put(transaction.producerId(), transaction.firstOffset()));
-      }
-    }
-    return aborted;
+    return abortedBefore(readCommitted(partition, offset), offset);
   }
 
   @Override
   public Optional<StableBatch> stableBatch(TopicPartition partition, long offset)
       throws InterruptedException {
-    FetchResponseData.PartitionData data =
-        consume(partition, offset, 1, IsolationLevel.READ_COMMITTED);
-    if (data.errorCode() == Errors.OFFSET_OUT_OF_RANGE.code()) {
-      return Optional.empty();
-    }
-    router.check(data.errorCode(), null);
+    FetchResponseData.PartitionData data = readCommitted(partition, offset);
     RecordBatch batch;
     try {
       batch = FetchResponse.recordsOrFail(data).batches().iterator().next();
@@ -272,21 +253,38 @@ final class KafkaTopicClient implements TopicClient {
     } catch (KafkaException | NoSuchElementException unreadable) {
       return Optional.empty();
     }
-    boolean aborted = false;
-    if (data.abortedTransactions() != null) {
-      for (var transaction : data.abortedTransactions()) {
-        aborted |=
-            transaction.producerId() == batch.producerId()
-                && transaction.firstOffset() <= batch.lastOffset();
-      }
-    }
     return Optional.of(
         new StableBatch(
             batch.baseOffset(),
             batch.partitionLeaderEpoch(),
             batch.producerId(),
             batch.isControlBatch(),
-            aborted));
+            abortedBefore(data, batch.nextOffset()).containsKey(batch.producerId())));
+  }
+
+  /** Fetches one batch. The answer is empty for an offset outside the log. */
+  private FetchResponseData.PartitionData readCommitted(TopicPartition partition, long offset)
+      throws InterruptedException {
+    FetchResponseData.PartitionData data =
+        consume(partition, offset, 1, IsolationLevel.READ_COMMITTED);
+    if (data.errorCode() == Errors.OFFSET_OUT_OF_RANGE.code()) {
+      return new FetchResponseData.PartitionData();
+    }
+    router.check(data.errorCode(), null);
+    return data;
+  }
+
+  /** By producer ID, the first offset of an answer's aborted transaction, if before this offset. */
+  private static Map<Long, Long> abortedBefore(FetchResponseData.PartitionData data, long offset) {
+    Map<Long, Long> aborted = new HashMap<>();
+    if (data.abortedTransactions() != null) {
+      for (var transaction : data.abortedTransactions()) {
+        if (transaction.firstOffset() < offset) {
+          aborted.put(transaction.producerId(), transaction.firstOffset());
+        }
+      }
+    }
+    return aborted;
   }
 
   private FetchResponseData.PartitionData consume(

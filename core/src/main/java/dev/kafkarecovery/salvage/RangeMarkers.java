@@ -32,7 +32,15 @@ final class RangeMarkers {
 
   /** No transaction reaches back beyond its producer's previous marker or first sequence. */
   static boolean isBoundary(RecordBatch batch) {
-    return batch.isTransactional() && (batch.isControlBatch() || batch.baseSequence() == 0);
+    return (batch.isTransactional() && batch.isControlBatch()) || beginsTransaction(batch);
+  }
+
+  /**
+   * Whether a batch is certain to be the first of a transaction. If an earlier one of its producer
+   * has no marker, the next marker ends both, but tells only how the later one was decided.
+   */
+  static boolean beginsTransaction(RecordBatch batch) {
+    return batch.isTransactional() && !batch.isControlBatch() && batch.baseSequence() == 0;
   }
 
   /** Takes the range's next batch. */

@@ -116,8 +116,7 @@ public final class SalvagedEvidence {
   private static boolean beginsAnother(RecordBatch batch, OpenTransaction.Key open) {
     return batch.producerId() == open.producerId()
         && batch.baseOffset() > open.startOffset()
-        && !batch.isControlBatch()
-        && batch.baseSequence() == 0;
+        && RangeMarkers.beginsTransaction(batch);
   }
 
   /** False if the batch is no marker of this producer. */

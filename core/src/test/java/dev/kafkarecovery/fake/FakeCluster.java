@@ -627,6 +627,11 @@ public final class FakeCluster implements Cluster {
   }
 
   @Override
+  public FakeTopics topicClient(Duration timeLimit) {
+    return topics;
+  }
+
+  @Override
   public Set<String> notResponding(Duration time) {
     return Set.of();
   }

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterHealth;
@@ -9,6 +10,7 @@ import dev.kafkarecovery.cluster.CoordinatorFault;
 import dev.kafkarecovery.cluster.GroupCommit;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.Reassignment;
+import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.Snapshots;
 import java.io.IOException;
@@ -23,6 +25,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
@@ -36,6 +39,7 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.DescribeTransactionsRequest;
 import org.apache.kafka.common.requests.OffsetFetchRequest;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -165,6 +169,33 @@ final class CoordinatorReadsTest {
                 /* share= */ false,
                 Map.of(new TopicPartition("orders", 0), commit),
                 Set.of()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"4, true, false", "5, true, true", "4, false, true"})
+  void coordinators_may_skip_markers_unless_they_are_seen_to_be_older_than_kafka_4_3(
+      short describeLogDirsVersion, boolean answers, boolean maySkip) throws Exception {
+    broker.on(
+        ApiKeys.DESCRIBE_LOG_DIRS, AbstractRequest.class, any -> new DescribeLogDirsResponseData());
+    broker.newestVersions.put(ApiKeys.DESCRIBE_LOG_DIRS, describeLogDirsVersion);
+    if (!answers) {
+      broker.line = (out, response) -> out.close();
+    }
+    ClusterHealth health = start(ClusterHealth.TRANSACTIONS);
+
+    assertThat(cluster.repairs().maySkipMarkers(health, LIMIT)).isEqualTo(maySkip);
+  }
+
+  @Test
+  void a_client_with_a_time_limit_waits_only_that_long_for_a_silent_broker() throws Exception {
+    broker.line = (out, response) -> {};
+    start("pay");
+
+    try (TopicClient client = cluster.topicClient(Duration.ofMillis(200))) {
+      assertThatThrownBy(() -> client.stableBatch(new TopicPartition("pay", 0), 0))
+          .isInstanceOf(TopicClient.Failure.class)
+          .hasMessageContaining("200 ms");
+    }
   }
 
   private static OffsetFetchResponseGroup commitAt42(String group) {

@@ -35,6 +35,9 @@ final class FakeBroker implements FakePort.Listener {
   /** All requests but those for versions. */
   final List<ApiKeys> heard = new CopyOnWriteArrayList<>();
 
+  /** For the requests of which it announces older versions only. */
+  final Map<ApiKeys, Short> newestVersions = new HashMap<>();
+
   /** Before each answer to an election. */
   Duration pause = Duration.ZERO;
 
@@ -109,14 +112,14 @@ final class FakeBroker implements FakePort.Listener {
                 .request);
   }
 
-  private static void announce(ApiVersionsResponseData versions, ApiKeys key) {
+  private void announce(ApiVersionsResponseData versions, ApiKeys key) {
     versions
         .apiKeys()
         .add(
             new ApiVersion()
                 .setApiKey(key.id)
                 .setMinVersion(key.oldestVersion())
-                .setMaxVersion(key.latestVersion()));
+                .setMaxVersion(newestVersions.getOrDefault(key, key.latestVersion())));
   }
 
   private void addOn(ByteBufferAccessor request, Writable out) {

@@ -133,10 +133,14 @@ final class RepairReviewText {
         "An abort cannot be undone. If a transaction had been committed, read_committed consumers never see its records in these partitions, but do see those in others. To keep such records, copy them first with a read_uncommitted consumer. Keep their producers stopped while you abort.");
     if (transactions.anyLastCommitted()) {
       String otherWay =
-          " To keep them readable, do not abort yet. Let only that producer, restarted or not, commit again in the partition, and then abort the rest. Its commit reveals all its records from the listed offset on, even those that it had aborted before. If it aborts instead, they are hidden.";
+          " To keep them readable, do not abort yet."
+              + (transactions.anyEarlierStep()
+                  ? " First take the check's earlier steps, since new records can spoil them."
+                  : "")
+              + " Restart only that producer, let it commit in the partition, and then abort the rest. Its commit reveals all its records from the listed offset on, even those that it had aborted before. If it aborts instead, they are hidden.";
       warnings.add(
           "A producer's last transaction was COMMITTED, so this may hide acknowledged records."
-              + (transactions.producersMayResume() ? otherWay : ""));
+              + (transactions.producersMayRestart() ? otherWay : ""));
     }
     return new RepairReview(
         transactions,

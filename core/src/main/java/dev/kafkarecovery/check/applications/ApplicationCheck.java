@@ -207,7 +207,7 @@ public final class ApplicationCheck implements Check {
                 ? evidence.groups().groups().size()
                 : 0);
     if (!now.equals(state)) {
-      try (TopicClient client = context.cluster().topicClient()) {
+      try (TopicClient client = context.cluster().topicClient(context.settings().checkTimeout())) {
         topics = ApplicationTopics.read(client, evidence, names, context.settings().checkTimeout());
         state = now;
       } catch (TopicClient.Failure e) {

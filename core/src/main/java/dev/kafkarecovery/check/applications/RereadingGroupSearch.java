@@ -153,7 +153,7 @@ final class RereadingGroupSearch {
     }
     Run run = new Run(id, commit, readUpTo.getAsLong(), restored);
     if (!ends.containsKey(run)) {
-      try (TopicClient client = context.cluster().topicClient()) {
+      try (TopicClient client = context.cluster().topicClient(context.settings().checkTimeout())) {
         Deadline deadline = context.ticker().after(context.settings().checkTimeout());
         ends.put(
             run,

@@ -15,6 +15,7 @@ import dev.kafkarecovery.journal.IncidentHistory;
 import dev.kafkarecovery.journal.repairs.BlockingTransaction;
 import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.salvage.SalvagedEvidence;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -47,12 +48,12 @@ public record DoubtfulTransactions(
     for (BlockingTransaction transaction : open) {
       OpenTransaction.Key key = transaction.open().key();
       // A second election can truncate the abort.
-      doubts.computeIfPresent(key, (same, doubt) -> doubt.withAborted(false));
+      doubts.computeIfPresent(key, (same, doubt) -> doubt.withHidden(false));
       if (transaction.marker().isPresent()) {
         doubts.remove(key);
       } else if (mayBeCommitted(transaction)) {
         int epoch = health.partition(key.id()).orElseThrow().leaderEpoch();
-        doubts.putIfAbsent(key, new TransactionDoubt(key, epoch, /* aborted= */ false));
+        doubts.putIfAbsent(key, new TransactionDoubt(key, epoch, /* hidden= */ false));
       }
     }
     doubts.values().removeIf(this::hasEarlierMarker);
@@ -60,7 +61,7 @@ public record DoubtfulTransactions(
     for (PartitionHealth state : health.topic(ClusterHealth.TRANSACTIONS)) {
       if (setBack(state, incident)) {
         for (OpenTransaction.Key key : salvaged.unfinishedCommits(state.id()).transactions()) {
-          doubts.put(key, new TransactionDoubt(key, ReplicaLog.NO_EPOCH, /* aborted= */ false));
+          doubts.put(key, new TransactionDoubt(key, ReplicaLog.NO_EPOCH, /* hidden= */ false));
         }
       }
     }
@@ -81,11 +82,7 @@ public record DoubtfulTransactions(
     }
     Coordinated last = open.coordinated().get();
     boolean begunLater = last.startedMs() > open.lastWriteMs();
-    boolean outdated =
-        health
-            .coordinator(ClusterHealth.TRANSACTIONS, last.transactionalId())
-            .filter(state -> setBack(state, incident))
-            .isPresent();
+    boolean outdated = coordinatorSetBack(last.transactionalId(), health, incident);
     if (transaction.hanging()) {
       boolean aborted =
           last.state().equals("CompleteAbort") && last.producerEpoch() == open.producerEpoch() + 1;
@@ -99,6 +96,14 @@ public record DoubtfulTransactions(
         transaction.age() != BlockingTransaction.Age.NEW && incident.hadLeaderSince(open.id());
     boolean lingers = transaction.blocks() || longAfterOutage;
     return last.producerEpoch() > open.producerEpoch() || (lingers && (begunLater || outdated));
+  }
+
+  static boolean coordinatorSetBack(
+      String transactionalId, ClusterHealth health, IncidentHistory incident) {
+    return health
+        .coordinator(ClusterHealth.TRANSACTIONS, transactionalId)
+        .filter(state -> setBack(state, incident))
+        .isPresent();
   }
 
   static boolean setBack(PartitionHealth state, IncidentHistory incident) {
@@ -150,41 +155,45 @@ public record DoubtfulTransactions(
       boolean stable =
           key.startOffset() != OpenTransaction.Key.NO_OFFSET
               && key.startOffset() < stableEnds.getOrDefault(key.id(), Long.MAX_VALUE);
-      if (stable && !doubt.aborted() && health.hasWorkingLeader(key.id())) {
+      if (stable && !doubt.hidden() && health.hasWorkingLeader(key.id())) {
         ended.add(doubt);
       }
     }
     if (ended.isEmpty()) {
       return;
     }
-    Deadline deadline = context.ticker().after(context.settings().checkTimeout());
-    try (TopicClient client = context.cluster().topicClient()) {
+    Duration limit = context.settings().checkTimeout();
+    Deadline deadline = context.ticker().after(limit);
+    try (TopicClient client = context.cluster().topicClient(limit)) {
       for (TransactionDoubt doubt : ended) {
         if (deadline.passed()) {
           return;
         }
-        Optional<TopicClient.StableBatch> first = firstBatch(client, doubt);
-        if (first.isPresent() && first.get().aborted()) {
-          doubts.put(doubt.transaction(), doubt.withAborted(true));
-        } else if (first.isPresent()) {
+        Optional<TopicClient.StableBatch> first = firstBatch(client, doubt.transaction());
+        if (first.isEmpty()) {
+          continue;
+        }
+        if (begins(first.get(), doubt) && !first.get().aborted()) {
           doubts.remove(doubt.transaction());
+        } else {
+          doubts.put(doubt.transaction(), doubt.withHidden(true));
         }
       }
     }
   }
 
-  /** Empty if the leader does not tell, or has lost the batch to a truncation or the cleaner. */
+  /** Empty if the leader returns no batch for the transaction's first offset. */
   private static Optional<TopicClient.StableBatch> firstBatch(
-      TopicClient client, TransactionDoubt doubt) throws InterruptedException {
-    OpenTransaction.Key key = doubt.transaction();
+      TopicClient client, OpenTransaction.Key key) throws InterruptedException {
     try {
-      return client.stableBatch(key.id(), key.startOffset()).filter(first -> begins(first, doubt));
+      return client.stableBatch(key.id(), key.startOffset());
     } catch (TopicClient.Failure e) {
       DebugLog.failure("reading a doubtful transaction", e);
       return Optional.empty();
     }
   }
 
+  /** False if the leader has lost the first batch to a truncation or the cleaner. */
   private static boolean begins(TopicClient.StableBatch batch, TransactionDoubt doubt) {
     return batch.baseOffset() == doubt.transaction().startOffset()
         && batch.producerId() == doubt.transaction().producerId()

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.check.transactions;
 
+import dev.kafkarecovery.check.Finding;
 import dev.kafkarecovery.check.FindingKind;
 import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.MoveProgress;
@@ -8,6 +9,7 @@ import dev.kafkarecovery.check.RepairInput;
 import dev.kafkarecovery.check.RepairOutcome;
 import dev.kafkarecovery.check.RepairRequest;
 import dev.kafkarecovery.check.RepairRun;
+import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.OpenTransaction;
@@ -72,6 +74,7 @@ public final class TransactionsRepair implements Repair {
   private final List<String> stuck;
   private final RepairHistory history;
   private final boolean coordinatorSetBack;
+  private final boolean earlierSteps;
   private final List<BlockingTransaction> aborts = new ArrayList<>();
   private final List<RepairResult> changes = new ArrayList<>();
 
@@ -92,15 +95,17 @@ public final class TransactionsRepair implements Repair {
       }
     }
     coordinatorSetBack = aborts.stream().anyMatch(transaction -> setBack(transaction, findings));
+    earlierSteps = findings.all().stream().anyMatch(TransactionsRepair::precedes);
   }
 
   private static boolean setBack(BlockingTransaction transaction, Findings findings) {
     return findings.subjects(TransactionCheck.EPOCHS_ROLLED_BACK).contains(transaction.name())
-        || findings
-            .health()
-            .coordinator(ClusterHealth.TRANSACTIONS, transaction.name())
-            .filter(findings.history()::rolledBack)
-            .isPresent();
+        || DoubtfulTransactions.coordinatorSetBack(
+            transaction.name(), findings.health(), findings.incident());
+  }
+
+  private static boolean precedes(Finding<?> finding) {
+    return !finding.optional() && finding.kind().stage().compareTo(Stage.TRANSACTIONS) < 0;
   }
 
   private Optional<String> blocker(BlockingTransaction transaction, ClusterHealth health) {
@@ -163,9 +168,17 @@ public final class TransactionsRepair implements Repair {
     return false;
   }
 
-  /** Whether the producers can safely go on. A set-back coordinator hands out an epoch again. */
-  public boolean producersMayResume() {
+  /**
+   * Whether the producers can safely be restarted, which gives them a new epoch. A set-back
+   * coordinator hands out an old one again.
+   */
+  public boolean producersMayRestart() {
     return !coordinatorSetBack;
+  }
+
+  /** Whether steps are left that come before producers write again, such as a rewind. */
+  public boolean anyEarlierStep() {
+    return earlierSteps;
   }
 
   @Override

@@ -141,7 +141,7 @@ public final class ReplacedKeysCheck implements Check {
     Deadline deadline = context.ticker().after(context.settings().checkTimeout());
     Set<String> names = new TreeSet<>(left);
     boolean complete = false;
-    try (TopicClient topics = context.cluster().topicClient()) {
+    try (TopicClient topics = context.cluster().topicClient(context.settings().checkTimeout())) {
       RetryingClient client = RetryingClient.retryingUntil(topics, deadline);
       complete = health.hasWorkingLeader(write.id()) && search.readOn(client, deadline::passed);
       names.addAll(search.keys());

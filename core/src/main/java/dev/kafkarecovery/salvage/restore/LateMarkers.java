@@ -1,5 +1,6 @@
 package dev.kafkarecovery.salvage.restore;
 
+import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.TransactionDoubt;
 import dev.kafkarecovery.salvage.SalvagedRecord;
 import dev.kafkarecovery.salvage.SalvagedRecord.Kind;
@@ -187,7 +188,7 @@ final class LateMarkers {
     if (resolved.kind() == Kind.ABORTED) {
       Position at = record.position();
       for (TransactionDoubt doubt : inDoubt.getOrDefault(record.producerId(), List.of())) {
-        if (doubt.covers(record.producerId(), at.leaderEpoch(), at.offset())) {
+        if (!doubt.among(OffsetSet.of(at.leaderEpoch(), at.offset(), at.offset() + 1)).isEmpty()) {
           return record.withKind(Kind.OPEN);
         }
       }
