@@ -153,6 +153,50 @@ final class DoubtfulTransactionsTest extends RestoreFixture {
   }
 
   @ParameterizedTest
+  @CsvSource({"CompleteCommit, true", "CompleteAbort, false"})
+  void a_commit_that_a_check_has_seen_is_remembered_after_its_producer_restarts(
+      String first, boolean remembered) {
+    returnWithoutLoss();
+    hang(first, 4, 900);
+    verb("check");
+    incident.rig.cluster.repairs().open.clear();
+    hang("Empty", 5, -1);
+
+    Rig.Run review = verb("repair transactions --dry-run");
+    String step = verb("check --output json").tree().at("/steps/0/text").asText();
+    incident.rig.cluster.repairs().open.clear();
+    String report = verb("report").out();
+
+    assertThat((review.out() + review.err()).contains("do not abort")).isEqualTo(remembered);
+    assertThat(step).startsWith(remembered ? "keep" : "abort");
+    assertThat(report).contains("app with producer ID 7");
+    assertThat(report.contains("COMMITTED")).isEqualTo(remembered);
+  }
+
+  @Test
+  void the_review_offers_no_restart_that_would_abort_a_commit_with_the_next_transaction() {
+    doubtAndEnd();
+    hang("Ongoing", 5, 1_100);
+
+    Rig.Run review = verb("repair transactions --fence app --dry-run");
+
+    assertThat(review.out() + review.err()).contains("COMMITTED").doesNotContain("Restart");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_check_asks_to_stop_transactional_producers_during_an_outage_only_if_there_are_any(
+      boolean used) {
+    incident.rig.cluster.put(pay().alive(1, "0:10").onDisk(3, "0:10").isr(3));
+    if (used) {
+      incident.rig.cluster.put(
+          partition(ClusterHealth.TRANSACTIONS, 0).alive(1, "0:10").leader(1).isr(1));
+    }
+
+    assertThat(verb("check").out().contains("transactional producers")).isEqualTo(used);
+  }
+
+  @ParameterizedTest
   @CsvSource({"10, false", "15, true"})
   void the_review_puts_a_rewind_before_a_further_commit(long groupOffset, boolean waits) {
     incident.rig.cluster.repairs().committed("billing", PAY, groupOffset);

@@ -61,6 +61,11 @@ public record OpenTransaction(
     return new Key(id, producerId, startOffset);
   }
 
+  /** Whether its coordinator has completed a commit of its producer, and nothing since. */
+  public boolean lastCommitted() {
+    return coordinated().filter(last -> last.state().equals("CompleteCommit")).isPresent();
+  }
+
   public Optional<Coordinated> coordinated() {
     return coordinator.asOptional().flatMap(found -> found);
   }

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
 import dev.kafkarecovery.cluster.ElectionTraces;
-import dev.kafkarecovery.cluster.OpenTransaction;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.cluster.TransactionDoubt;
 import dev.kafkarecovery.cluster.Uptimes;
 import dev.kafkarecovery.journal.repairs.AffectedGroups;
 import dev.kafkarecovery.journal.repairs.RepairChange;
@@ -89,7 +89,7 @@ public record IncidentReport(
       @JsonIgnore List<Parting> partings,
       @JsonIgnore List<TopicPartition> suspected,
       @JsonIgnore Set<Integer> withOneHistory,
-      @JsonIgnore List<OpenTransaction.Key> inDoubt) {
+      @JsonIgnore List<TransactionDoubt> inDoubt) {
     /** Returns when the records were written that an outage has cost. */
     public Optional<LostWrites> lostWrites(Outage outage) {
       return outage

@@ -1,7 +1,6 @@
 package dev.kafkarecovery.journal;
 
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.cluster.TransactionDoubt;
 import dev.kafkarecovery.journal.repairs.RepairHistory;
 import dev.kafkarecovery.ledger.Observation;
 import dev.kafkarecovery.ledger.PartitionReading;
@@ -78,7 +77,6 @@ final class TopicReports {
         ids.stream()
             .sorted()
             .flatMap(id -> history.observations().hints().inDoubt(id).stream())
-            .map(TransactionDoubt::transaction)
             .toList());
   }
 

@@ -88,9 +88,13 @@ public final class ReplicaFindingText {
   }
 
   private static Description offline(Finding<Affected> finding, Findings all) {
+    boolean transactionsUsed = !all.health().topic(ClusterHealth.TRANSACTIONS).isEmpty();
+    String producers =
+        " From Kafka 4.3, stop their transactional producers until then: a commit gets no marker in an offline partition, so the producer's next abort would hide its records.";
     return new Description(
         "reads and writes fail",
-        "Groups and transactions that use these partitions can be checked once they have leaders.",
+        "Groups and transactions that use these partitions can be checked once they have leaders."
+            + (transactionsUsed ? producers : ""),
         lines(finding, all));
   }
 

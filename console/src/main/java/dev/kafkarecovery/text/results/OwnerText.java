@@ -2,6 +2,7 @@ package dev.kafkarecovery.text.results;
 
 import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.cluster.OpenTransaction;
+import dev.kafkarecovery.cluster.TransactionDoubt;
 import dev.kafkarecovery.journal.IncidentReport;
 import dev.kafkarecovery.journal.Outage;
 import dev.kafkarecovery.journal.RecordTotals;
@@ -118,14 +119,17 @@ record OwnerText(IncidentReport.Topic topic, RecordTotals net, Instant day) {
   /** Returns where to look for the records that an abort may hide. */
   Optional<String> transactionsInDoubt(int named) {
     List<String> places = new ArrayList<>();
-    for (OpenTransaction.Key transaction : topic.inDoubt()) {
+    for (TransactionDoubt doubt : topic.inDoubt()) {
+      OpenTransaction.Key transaction = doubt.transaction();
       boolean located = transaction.startOffset() != OpenTransaction.Key.NO_OFFSET;
       places.add(
-          "producer ID %d in partition %d%s"
+          "%sproducer ID %d in partition %d%s%s"
               .formatted(
+                  doubt.transactionalId().map(name -> name + " with ").orElse(""),
                   transaction.producerId(),
                   transaction.id().partition(),
-                  located ? " from offset " + transaction.startOffset() : ""));
+                  located ? " from offset " + transaction.startOffset() : "",
+                  doubt.commitSeen() ? " (its producer's last transaction was COMMITTED)" : ""));
     }
     if (places.isEmpty()) {
       return Optional.empty();

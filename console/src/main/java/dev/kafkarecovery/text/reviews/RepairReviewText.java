@@ -129,9 +129,7 @@ final class RepairReviewText {
       warnings.add(
           "THESE TRANSACTIONS MAY BE LIVE. Continue only if their producers are gone: one that is still running fails, or loses these records.");
     }
-    warnings.add(
-        "An abort cannot be undone. If a transaction had been committed, read_committed consumers never see its records in these partitions, but do see those in others. To keep such records, copy them first with a read_uncommitted consumer. Keep their producers stopped while you abort.");
-    if (transactions.anyLastCommitted()) {
+    if (transactions.mayHideCommit()) {
       String otherWay =
           " To keep them readable, do not abort yet."
               + (transactions.anyEarlierStep()
@@ -142,6 +140,8 @@ final class RepairReviewText {
           "A producer's last transaction was COMMITTED, so this may hide acknowledged records."
               + (transactions.producersMayRestart() ? otherWay : ""));
     }
+    warnings.add(
+        "An abort cannot be undone. If a transaction had been committed, read_committed consumers never see its records in these partitions, but do see those in others. To keep such records, copy them first with a read_uncommitted consumer. Keep their producers stopped while you abort.");
     return new RepairReview(
         transactions,
         (transactions.mayBeLive() ? "Fence and abort " : "Abort ")

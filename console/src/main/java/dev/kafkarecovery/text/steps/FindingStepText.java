@@ -8,8 +8,10 @@ import dev.kafkarecovery.check.applications.ApplicationCheck;
 import dev.kafkarecovery.check.elections.ElectionCheck;
 import dev.kafkarecovery.check.elections.ElectionCheck.OldLeader;
 import dev.kafkarecovery.check.groups.GroupCheck;
+import dev.kafkarecovery.check.transactions.TransactionCheck;
 import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
 import dev.kafkarecovery.cluster.Controllers;
+import dev.kafkarecovery.journal.repairs.BlockingTransaction;
 import dev.kafkarecovery.salvage.Unrestored;
 import dev.kafkarecovery.text.Verb;
 import dev.kafkarecovery.text.Words;
@@ -114,6 +116,18 @@ public final class FindingStepText {
       words.append(' ').append(arguments.option()).append('=').append(Words.shell(name));
     }
     return Verb.repair(words.toString());
+  }
+
+  private static StepWords abort(FindingStep step, Findings all) {
+    boolean mayHideCommit =
+        all.evidence(TransactionCheck.HANGING).stream()
+            .anyMatch(BlockingTransaction::abortMayHideCommit);
+    if (mayHideCommit && step.after().isEmpty()) {
+      return new StepWords(
+          "keep their records, or abort",
+          "An abort may hide committed records. Its review says how to keep them");
+    }
+    return new StepWords(label(step, "abort transactions", "abort transactions"), next(step));
   }
 
   private static StepWords words(FindingStep step, Findings all) {
@@ -250,8 +264,7 @@ public final class FindingStepText {
       case TELL_OWNERS -> new StepWords("tell their owners", "", Optional.empty());
 
       // Transactions.
-      case ABORT ->
-          new StepWords(label(step, "abort transactions", "abort transactions"), next(step));
+      case ABORT -> abort(step, all);
       case FENCE ->
           new StepWords(
               label(step, "wait, or fence producers", "end transactions"),

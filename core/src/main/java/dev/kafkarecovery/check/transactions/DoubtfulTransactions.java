@@ -47,21 +47,20 @@ public record DoubtfulTransactions(
     known.forEach(doubt -> doubts.put(doubt.transaction(), doubt));
     for (BlockingTransaction transaction : open) {
       OpenTransaction.Key key = transaction.open().key();
-      // A second election can truncate the abort.
-      doubts.computeIfPresent(key, (same, doubt) -> doubt.withHidden(false));
       if (transaction.marker().isPresent()) {
         doubts.remove(key);
       } else if (mayBeCommitted(transaction)) {
         int epoch = health.partition(key.id()).orElseThrow().leaderEpoch();
-        doubts.putIfAbsent(key, new TransactionDoubt(key, epoch, /* hidden= */ false));
+        doubts.putIfAbsent(key, TransactionDoubt.of(key, epoch));
       }
+      doubts.computeIfPresent(key, (same, doubt) -> doubt.seenOpen(transaction.open()));
     }
     doubts.values().removeIf(this::hasEarlierMarker);
     askLeaders(doubts, open);
     for (PartitionHealth state : health.topic(ClusterHealth.TRANSACTIONS)) {
       if (setBack(state, incident)) {
         for (OpenTransaction.Key key : salvaged.unfinishedCommits(state.id()).transactions()) {
-          doubts.put(key, new TransactionDoubt(key, ReplicaLog.NO_EPOCH, /* hidden= */ false));
+          doubts.put(key, TransactionDoubt.of(key, ReplicaLog.NO_EPOCH));
         }
       }
     }
@@ -115,13 +114,9 @@ public record DoubtfulTransactions(
    * restore puts it back. An abort since a doubt arose may have been this tool's own.
    */
   static Optional<SalvagedEvidence.Marker> savedOutcome(
-      OpenTransaction.Key open, Optional<SalvagedEvidence.Marker> saved, IncidentHistory incident) {
-    for (TransactionDoubt doubt : incident.observations().hints().inDoubt(open.id())) {
-      if (doubt.transaction().equals(open)) {
-        return saved.filter(marker -> marker.committed() || precedes(marker, doubt));
-      }
-    }
-    return saved;
+      Optional<SalvagedEvidence.Marker> saved, Optional<TransactionDoubt> doubt) {
+    return saved.filter(
+        marker -> doubt.isEmpty() || marker.committed() || precedes(marker, doubt.get()));
   }
 
   private static boolean precedes(SalvagedEvidence.Marker marker, TransactionDoubt doubt) {
@@ -176,7 +171,7 @@ public record DoubtfulTransactions(
         if (begins(first.get(), doubt) && !first.get().aborted()) {
           doubts.remove(doubt.transaction());
         } else {
-          doubts.put(doubt.transaction(), doubt.withHidden(true));
+          doubts.put(doubt.transaction(), doubt.asHidden());
         }
       }
     }

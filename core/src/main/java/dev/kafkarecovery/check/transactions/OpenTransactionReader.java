@@ -6,6 +6,7 @@ import dev.kafkarecovery.cluster.OpenTransaction;
 import dev.kafkarecovery.cluster.OpenTransactions;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.cluster.TransactionDoubt;
 import dev.kafkarecovery.journal.IncidentHistory;
 import dev.kafkarecovery.journal.repairs.BlockingTransaction;
 import dev.kafkarecovery.journal.repairs.RepairHistory;
@@ -93,10 +94,15 @@ public record OpenTransactionReader(RecoveryContext context, ClusterHealth healt
                 ? BlockingTransaction.Age.EARLIER_LEADER
                 : BlockingTransaction.Age.OLD;
       }
+      Optional<TransactionDoubt> doubt =
+          incident.observations().hints().inDoubt(transaction.id()).stream()
+              .filter(known -> known.transaction().equals(transaction.key()))
+              .findFirst();
       Optional<SalvagedEvidence.Marker> marker =
           DoubtfulTransactions.savedOutcome(
-              transaction.key(), salvaged.marker(transaction.key(), partition.topicId()), incident);
-      judged.add(BlockingTransaction.of(transaction, age, marker));
+              salvaged.marker(transaction.key(), partition.topicId()), doubt);
+      boolean commitSeen = doubt.filter(TransactionDoubt::commitSeen).isPresent();
+      judged.add(BlockingTransaction.of(transaction, age, marker, commitSeen));
     }
     return judged;
   }

@@ -156,24 +156,19 @@ public final class TransactionsRepair implements Repair {
     return aborts.stream().anyMatch(transaction -> !transaction.hanging());
   }
 
-  /** Whether a coordinator shows a commit, and no saved marker lets a restore put that back. */
-  public boolean anyLastCommitted() {
-    for (BlockingTransaction transaction : aborts) {
-      Optional<String> state =
-          transaction.open().coordinated().map(OpenTransaction.Coordinated::state);
-      if (transaction.marker().isEmpty() && state.equals(Optional.of("CompleteCommit"))) {
-        return true;
-      }
-    }
-    return false;
+  public boolean mayHideCommit() {
+    return aborts.stream().anyMatch(BlockingTransaction::abortMayHideCommit);
   }
 
   /**
    * Whether the producers can safely be restarted, which gives them a new epoch. A set-back
-   * coordinator hands out an old one again.
+   * coordinator hands out an old one again, and a restart aborts an ongoing transaction.
    */
   public boolean producersMayRestart() {
-    return !coordinatorSetBack;
+    boolean anyOngoing =
+        aborts.stream()
+            .anyMatch(transaction -> transaction.abortMayHideCommit() && !transaction.hanging());
+    return !coordinatorSetBack && !anyOngoing;
   }
 
   /** Whether steps are left that come before producers write again, such as a rewind. */
@@ -267,7 +262,11 @@ public final class TransactionsRepair implements Repair {
                 .coordinated()
                 .filter(known -> known.producerEpoch() > fresh.producerEpoch())
                 .isPresent()
-            && BlockingTransaction.of(fresh, BlockingTransaction.Age.EARLIER, reviewed.marker())
+            && BlockingTransaction.of(
+                        fresh,
+                        BlockingTransaction.Age.EARLIER,
+                        reviewed.marker(),
+                        reviewed.commitSeen())
                     .verdict()
                 == reviewed.verdict();
     return reviewed.open().equals(newerEpoch ? fresh.with(reviewed.open().coordinator()) : fresh);

@@ -16,9 +16,15 @@ import java.util.TreeSet;
  * An open transaction, at which {@code read_committed} consumers stop until it ends.
  *
  * @param marker how it ended in the salvaged history
+ * @param commitSeen whether an earlier check found its producer's last transaction committed. The
+ *     coordinator forgets that when the producer restarts
  */
 public record BlockingTransaction(
-    OpenTransaction open, Verdict verdict, Age age, Optional<SalvagedEvidence.Marker> marker) {
+    OpenTransaction open,
+    Verdict verdict,
+    Age age,
+    Optional<SalvagedEvidence.Marker> marker,
+    boolean commitSeen) {
   /** When a transaction began. */
   public enum Age {
     /** Within {@link #LONG}, and after the last journalled election. */
@@ -56,14 +62,15 @@ public record BlockingTransaction(
   }
 
   public static BlockingTransaction of(
-      OpenTransaction open, Age age, Optional<SalvagedEvidence.Marker> marker) {
+      OpenTransaction open, Age age, Optional<SalvagedEvidence.Marker> marker, boolean commitSeen) {
     Verdict verdict = verdict(open, marker);
     boolean unlisted =
         open.coordinator().isUnknown(Observed.Reason.UNSUPPORTED)
             || (verdict == Verdict.HANGING
                 && open.coordinated().isEmpty()
                 && age != Age.BEFORE_ELECTION);
-    return new BlockingTransaction(open, unlisted ? Verdict.UNLISTED : verdict, age, marker);
+    return new BlockingTransaction(
+        open, unlisted ? Verdict.UNLISTED : verdict, age, marker, commitSeen);
   }
 
   /** Whether consumers are shown to be stuck at it. Otherwise it may just be running. */
@@ -111,6 +118,11 @@ public record BlockingTransaction(
     return verdict == Verdict.REOPENED || verdict == Verdict.ONGOING;
   }
 
+  /** Whether a coordinator has shown a commit, and no saved marker lets a restore put that back. */
+  public boolean abortMayHideCommit() {
+    return marker.isEmpty() && (commitSeen || open.lastCommitted());
+  }
+
   /** Its transactional ID, or else its producer ID. */
   public String name() {
     return open.coordinated()
@@ -124,6 +136,9 @@ public record BlockingTransaction(
       return marker.get().committed()
           ? "it was COMMITTED (salvaged marker)"
           : "it was aborted (salvaged marker)";
+    }
+    if (commitSeen && !open.lastCommitted()) {
+      return "its producer's last transaction was COMMITTED at an earlier check";
     }
     if (verdict == Verdict.ONGOING) {
       return "its coordinator says Ongoing";
