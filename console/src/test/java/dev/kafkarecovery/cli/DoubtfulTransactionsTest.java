@@ -312,12 +312,15 @@ final class DoubtfulTransactionsTest extends RestoreFixture {
     incident.rig.cluster.repairs().open.clear();
   }
 
-  @Test
-  void a_truncated_abort_of_a_doubtful_transaction_is_not_its_outcome() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_truncated_abort_is_no_outcome_but_has_let_consumers_pass(boolean abortChecked) {
     doubtAndEnd();
     incident.leaderGets(transactional(0, 8, 7, "a b"));
     leader.aborted.put(7L, 8L);
-    verb("check");
+    if (abortChecked) {
+      verb("check");
+    }
     serve(marker(3, 10, 7, ControlRecordType.ABORT), 11);
     incident.elect(pay().alive(1, "0:10").onDisk(3, "0:10 3:11").isr(3));
     hang("CompleteCommit", 4, 900);
@@ -326,7 +329,62 @@ final class DoubtfulTransactionsTest extends RestoreFixture {
 
     incident.rig.cluster.repairs().open.clear();
     leader.aborted.clear();
-    assertThat(topicsInDoubt()).as("after the producer's next commit").isEmpty();
+    assertThat(topicsInDoubt()).as("after the producer's next commit").containsExactly("pay");
+  }
+
+  @Test
+  void a_doubt_begins_an_incident_that_a_later_outage_continues() {
+    incident.rig.cluster.put(pay().alive(1, "0:10").leader(1).isr(1));
+    hang("CompleteCommit", 4, 900);
+    verb("check");
+    incident.rig.cluster.repairs().open.clear();
+    assertThat(topicsInDoubt()).containsExactly("pay");
+
+    returnWithoutLoss();
+
+    assertThat(topicsInDoubt()).containsExactly("pay");
+  }
+
+  @Test
+  void a_doubt_covers_the_records_of_its_own_leader_epoch_up_to_the_log_end_of_that_time() {
+    // One epoch less than after an outage: the leader is still in epoch 0.
+    incident.rig.cluster.put(pay().alive(3, "0:11").dead(1).leader(3).isr(3).passedOn(-1));
+    hang("CompleteCommit", 4, 900);
+    verb("check");
+    incident.rig.cluster.repairs().open.clear();
+    incident.lose(
+        transactional(0, 10, 7, "a"),
+        marker(0, 11, 7, ControlRecordType.ABORT),
+        transactional(0, 12, 7, "b"),
+        marker(0, 13, 7, ControlRecordType.ABORT));
+
+    verb("restore @saved --with-open-transactions --yes");
+
+    assertThat(incident.restored()).isEqualTo("a");
+  }
+
+  @Test
+  void a_marker_between_aborted_and_doubtful_records_counts_as_no_record() {
+    returnWithoutLoss();
+    Coordinated last =
+        new Coordinated("app", "CompleteCommit", 4, 900, 60_000, Set.of(), /* stuck= */ false);
+    List<OpenTransaction> open = incident.rig.cluster.repairs().open;
+    open.add(new OpenTransaction(PAY, 7, 3, 0, 12, 1_000, Observed.known(Optional.of(last))));
+    verb("check");
+    open.clear();
+    incident.holds(
+        3,
+        transactional(0, 10, 7, "a"),
+        marker(0, 11, 7, ControlRecordType.ABORT),
+        transactional(0, 12, 7, "b"),
+        marker(3, 13, 7, ControlRecordType.ABORT));
+    incident.elect(pay().alive(1, "0:10").onDisk(3, "0:13 3:14").isr(3));
+
+    verb("restore @saved --with-open-transactions --yes");
+
+    JsonNode counted = verb("check --output json").tree().at("/netResult/counted");
+    assertThat(counted.get("putBack").asLong()).isEqualTo(1);
+    assertThat(counted.get("leftOut").asLong()).isEqualTo(1);
   }
 
   @ParameterizedTest

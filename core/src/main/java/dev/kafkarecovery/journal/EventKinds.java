@@ -37,7 +37,7 @@ final class EventKinds {
         || event instanceof IncidentEvent.Emptied
         || event instanceof IncidentEvent.MetadataOlder
         || event instanceof IncidentEvent.TransactionsSeen
-        || event instanceof IncidentEvent.TransactionsInDoubt
+        || (event instanceof IncidentEvent.TransactionsInDoubt found && found.doubts().isEmpty())
         || event instanceof IncidentEvent.FilesMissing
         || event instanceof IncidentEvent.Declared
         || event instanceof IncidentEvent.DiskSupplied

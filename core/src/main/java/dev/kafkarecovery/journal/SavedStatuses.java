@@ -125,16 +125,8 @@ record SavedStatuses(
   }
 
   private List<StatusRange> whenSaved(Saved save, OffsetSet abandoned, OffsetSet mayBePurged) {
-    List<StatusRange> statuses = PartitionEvents.statuses(save);
-    // The journal has no producer IDs, so only a restore tells these from other aborted records.
-    for (TransactionDoubt doubt : inDoubt) {
-      statuses =
-          recast(
-              statuses,
-              status -> status == RecordStatus.ABORTED,
-              doubt.among(offsets(statuses)),
-              RecordStatus.PENDING);
-    }
+    List<StatusRange> statuses =
+        PartitionEvents.statuses(save).stream().map(this::withDoubt).toList();
     statuses = recast(statuses, any -> true, served, RecordStatus.NOT_TRUNCATED);
     statuses =
         recast(
@@ -144,6 +136,14 @@ record SavedStatuses(
         status -> status == RecordStatus.PENDING,
         mayBePurged,
         RecordStatus.POSSIBLY_RESENT);
+  }
+
+  /** Ranges have no producer IDs, so only a restore tells which of their records are in doubt. */
+  private StatusRange withDoubt(StatusRange range) {
+    boolean doubted =
+        range.status() == RecordStatus.ABORTED
+            && inDoubt.stream().anyMatch(doubt -> !doubt.among(range.offsets()).isEmpty());
+    return doubted ? range.withStatus(RecordStatus.PENDING) : range;
   }
 
   private List<StatusRange> accounted(String topic) {

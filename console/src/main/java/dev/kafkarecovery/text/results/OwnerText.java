@@ -116,6 +116,17 @@ record OwnerText(IncidentReport.Topic topic, RecordTotals net, Instant day) {
                 Words.few(places, named)));
   }
 
+  private static String seen(TransactionDoubt doubt) {
+    List<String> facts = new ArrayList<>();
+    if (doubt.commitSeen()) {
+      facts.add("its producer's last transaction was COMMITTED");
+    }
+    if (doubt.hidden()) {
+      facts.add("consumers may have skipped it");
+    }
+    return facts.isEmpty() ? "" : " (%s)".formatted(String.join("; ", facts));
+  }
+
   /** Returns where to look for the records that an abort may hide. */
   Optional<String> transactionsInDoubt(int named) {
     List<String> places = new ArrayList<>();
@@ -129,7 +140,7 @@ record OwnerText(IncidentReport.Topic topic, RecordTotals net, Instant day) {
                   transaction.producerId(),
                   transaction.id().partition(),
                   located ? " from offset " + transaction.startOffset() : "",
-                  doubt.commitSeen() ? " (its producer's last transaction was COMMITTED)" : ""));
+                  seen(doubt)));
     }
     if (places.isEmpty()) {
       return Optional.empty();

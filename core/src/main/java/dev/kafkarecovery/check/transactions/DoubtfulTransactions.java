@@ -1,6 +1,7 @@
 package dev.kafkarecovery.check.transactions;
 
 import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.LeaderLog;
 import dev.kafkarecovery.cluster.OpenTransaction;
 import dev.kafkarecovery.cluster.OpenTransaction.Coordinated;
 import dev.kafkarecovery.cluster.PartitionHealth;
@@ -45,22 +46,20 @@ public record DoubtfulTransactions(
     Set<TransactionDoubt> known = incident.observations().hints().inDoubt();
     Map<OpenTransaction.Key, TransactionDoubt> doubts = new TreeMap<>(ORDER);
     known.forEach(doubt -> doubts.put(doubt.transaction(), doubt));
+    addNew(doubts, open);
     for (BlockingTransaction transaction : open) {
       OpenTransaction.Key key = transaction.open().key();
       if (transaction.marker().isPresent()) {
         doubts.remove(key);
-      } else if (mayBeCommitted(transaction)) {
-        int epoch = health.partition(key.id()).orElseThrow().leaderEpoch();
-        doubts.putIfAbsent(key, TransactionDoubt.of(key, epoch));
       }
       doubts.computeIfPresent(key, (same, doubt) -> doubt.seenOpen(transaction.open()));
     }
-    doubts.values().removeIf(this::hasEarlierMarker);
+    applySavedMarkers(doubts);
     askLeaders(doubts, open);
     for (PartitionHealth state : health.topic(ClusterHealth.TRANSACTIONS)) {
       if (setBack(state, incident)) {
         for (OpenTransaction.Key key : salvaged.unfinishedCommits(state.id()).transactions()) {
-          doubts.put(key, TransactionDoubt.of(key, ReplicaLog.NO_EPOCH));
+          doubts.put(key, TransactionDoubt.of(key, ReplicaLog.NO_EPOCH, /* logEnd= */ 0));
         }
       }
     }
@@ -68,6 +67,33 @@ public record DoubtfulTransactions(
       return List.of();
     }
     return List.of(new IncidentEvent.TransactionsInDoubt(List.copyOf(doubts.values())));
+  }
+
+  private void addNew(
+      Map<OpenTransaction.Key, TransactionDoubt> doubts, List<BlockingTransaction> open)
+      throws InterruptedException {
+    List<OpenTransaction.Key> found = new ArrayList<>();
+    Map<TopicPartition, Set<Integer>> partitions = new HashMap<>();
+    for (BlockingTransaction transaction : open) {
+      OpenTransaction.Key key = transaction.open().key();
+      if (!doubts.containsKey(key)
+          && transaction.marker().isEmpty()
+          && mayBeCommitted(transaction)) {
+        found.add(key);
+        partitions.put(key.id(), Set.of());
+      }
+    }
+    if (found.isEmpty()) {
+      return;
+    }
+    Map<TopicPartition, LeaderLog> logs =
+        context.cluster().repairs().logs(health, partitions, context.settings().checkTimeout());
+    for (OpenTransaction.Key key : found) {
+      int epoch = health.partition(key.id()).orElseThrow().leaderEpoch();
+      LeaderLog log = logs.get(key.id());
+      doubts.put(
+          key, TransactionDoubt.of(key, epoch, log == null ? Long.MAX_VALUE : log.endOffset()));
+    }
   }
 
   /**
@@ -123,17 +149,24 @@ public record DoubtfulTransactions(
     return marker.leaderEpoch() < doubt.leaderEpoch();
   }
 
-  /** Once a transaction has ended, a later saved marker may be that of any later transaction. */
-  private boolean hasEarlierMarker(TransactionDoubt doubt) {
-    OpenTransaction.Key key = doubt.transaction();
-    Optional<PartitionHealth> partition = health.partition(key.id());
-    if (key.startOffset() == OpenTransaction.Key.NO_OFFSET || partition.isEmpty()) {
-      return false;
+  /**
+   * Removes the doubts whose own markers are saved. A later saved marker may be that of any later
+   * transaction, but an abort has hidden the records until it was truncated.
+   */
+  private void applySavedMarkers(Map<OpenTransaction.Key, TransactionDoubt> doubts) {
+    for (TransactionDoubt doubt : List.copyOf(doubts.values())) {
+      OpenTransaction.Key key = doubt.transaction();
+      Optional<SalvagedEvidence.Marker> marker =
+          health
+              .partition(key.id())
+              .filter(any -> key.startOffset() != OpenTransaction.Key.NO_OFFSET)
+              .flatMap(partition -> salvaged.marker(key, partition.topicId()));
+      if (marker.isPresent() && precedes(marker.get(), doubt)) {
+        doubts.remove(key);
+      } else if (marker.isPresent() && !marker.get().committed()) {
+        doubts.put(key, doubt.asHidden());
+      }
     }
-    return salvaged
-        .marker(key, partition.get().topicId())
-        .filter(marker -> precedes(marker, doubt))
-        .isPresent();
   }
 
   /** Removes the doubts whose records a later commit has made readable, as far as time allows. */
