@@ -321,14 +321,14 @@ final class DoubtfulTransactionsTest extends RestoreFixture {
     if (abortChecked) {
       verb("check");
     }
+    leader.aborted.clear();
+    hang("CompleteCommit", 4, 900);
     serve(marker(3, 10, 7, ControlRecordType.ABORT), 11);
     incident.elect(pay().alive(1, "0:10").onDisk(3, "0:10 3:11").isr(3));
-    hang("CompleteCommit", 4, 900);
 
     assertThat(verb("check").out()).contains("COMMITTED").doesNotContain("salvaged marker");
 
     incident.rig.cluster.repairs().open.clear();
-    leader.aborted.clear();
     assertThat(topicsInDoubt()).as("after the producer's next commit").containsExactly("pay");
   }
 
