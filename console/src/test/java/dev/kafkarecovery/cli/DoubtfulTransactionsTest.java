@@ -333,6 +333,18 @@ final class DoubtfulTransactionsTest extends RestoreFixture {
   }
 
   @Test
+  void a_later_commit_does_not_end_the_doubt_of_a_transaction_whose_last_records_are_truncated() {
+    incident.lose(transactional(0, 10, 7, "b"));
+    incident.leaderGets(transactional(0, 8, 7, "a"));
+    hang("CompleteCommit", 4, 900);
+    verb("check");
+
+    incident.rig.cluster.repairs().open.clear();
+
+    assertThat(topicsInDoubt()).containsExactly("pay");
+  }
+
+  @Test
   void a_doubt_begins_an_incident_that_a_later_outage_continues() {
     incident.rig.cluster.put(pay().alive(1, "0:10").leader(1).isr(1));
     hang("CompleteCommit", 4, 900);
@@ -345,11 +357,17 @@ final class DoubtfulTransactionsTest extends RestoreFixture {
     assertThat(topicsInDoubt()).containsExactly("pay");
   }
 
-  @Test
-  void a_doubt_covers_the_records_of_its_own_leader_epoch_up_to_the_log_end_of_that_time() {
+  @ParameterizedTest
+  @CsvSource({"1000, a", "1001, a b"})
+  void a_doubt_covers_the_log_as_it_was_when_a_check_saw_the_newest_record(
+      long laterWriteMs, String restored) {
     // One epoch less than after an outage: the leader is still in epoch 0.
     incident.rig.cluster.put(pay().alive(3, "0:11").dead(1).leader(3).isr(3).passedOn(-1));
     hang("CompleteCommit", 4, 900);
+    verb("check");
+    incident.rig.cluster.repairs().open.clear();
+    incident.rig.cluster.put(pay().alive(3, "0:13").dead(1).leader(3).isr(3).passedOn(-1));
+    hang("CompleteCommit", 4, 900, laterWriteMs);
     verb("check");
     incident.rig.cluster.repairs().open.clear();
     incident.lose(
@@ -360,7 +378,7 @@ final class DoubtfulTransactionsTest extends RestoreFixture {
 
     verb("restore @saved --with-open-transactions --yes");
 
-    assertThat(incident.restored()).isEqualTo("a");
+    assertThat(incident.restored()).isEqualTo(restored);
   }
 
   @Test

@@ -6,27 +6,41 @@ import java.util.Optional;
  * A transaction in one partition that may have been committed without a marker.
  *
  * @param leaderEpoch the partition's when the doubt arose; no abort since then settles it
- * @param logEnd the leader's at that time; {@link Long#MAX_VALUE} if that is unknown
  * @param transactionalId empty if no coordinator has listed it
  * @param commitSeen whether its coordinator has shown its producer's last transaction as committed
- * @param hidden whether its first batch has been aborted or gone at any time since. Consumers may
- *     have passed it then, so no later commit ends the doubt
+ * @param missed whether it has ended so that consumers may have missed records, after which no
+ *     commit ends the doubt
  */
 public record TransactionDoubt(
     OpenTransaction.Key transaction,
     int leaderEpoch,
-    long logEnd,
+    Extent extent,
     Optional<String> transactionalId,
     boolean commitSeen,
-    boolean hidden) {
-  public static TransactionDoubt of(OpenTransaction.Key transaction, int leaderEpoch, long logEnd) {
+    boolean missed) {
+  /**
+   * The leader's log when a check first saw the transaction with its newest record.
+   *
+   * @param logEnd {@link Long#MAX_VALUE} if it is unknown
+   * @param lastWriteMs the timestamp of that record
+   */
+  public record Extent(int leaderEpoch, long logEnd, long lastWriteMs) {
+    private static final Extent NONE = new Extent(ReplicaLog.NO_EPOCH, 0, Long.MIN_VALUE);
+  }
+
+  /** Returns a doubt that covers no record yet. */
+  public static TransactionDoubt of(OpenTransaction.Key transaction, int leaderEpoch) {
     return new TransactionDoubt(
         transaction,
         leaderEpoch,
-        logEnd,
+        Extent.NONE,
         Optional.empty(),
         /* commitSeen= */ false,
-        /* hidden= */ false);
+        /* missed= */ false);
+  }
+
+  public TransactionDoubt withExtent(Extent now) {
+    return new TransactionDoubt(transaction, leaderEpoch, now, transactionalId, commitSeen, missed);
   }
 
   /** Adds what a coordinator tells about it while it is open. */
@@ -34,23 +48,23 @@ public record TransactionDoubt(
     return new TransactionDoubt(
         transaction,
         leaderEpoch,
-        logEnd,
+        extent,
         transactionalId.or(
             () -> open.coordinated().map(OpenTransaction.Coordinated::transactionalId)),
         commitSeen || open.lastCommitted(),
-        hidden);
+        missed);
   }
 
-  public TransactionDoubt asHidden() {
+  public TransactionDoubt asMissed() {
     return new TransactionDoubt(
-        transaction, leaderEpoch, logEnd, transactionalId, commitSeen, /* hidden= */ true);
+        transaction, leaderEpoch, extent, transactionalId, commitSeen, /* missed= */ true);
   }
 
   /** Returns those of the offsets at which it may have records, whose abort proves nothing. */
   public OffsetSet among(OffsetSet offsets) {
     return offsets
         .from(transaction.startOffset())
-        .inEpochs(epoch -> epoch <= leaderEpoch)
-        .minus(OffsetSet.of(leaderEpoch, logEnd, Long.MAX_VALUE));
+        .inEpochs(epoch -> epoch <= extent.leaderEpoch())
+        .minus(OffsetSet.of(extent.leaderEpoch(), extent.logEnd(), Long.MAX_VALUE));
   }
 }

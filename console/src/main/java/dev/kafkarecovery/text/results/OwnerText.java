@@ -121,8 +121,8 @@ record OwnerText(IncidentReport.Topic topic, RecordTotals net, Instant day) {
     if (doubt.commitSeen()) {
       facts.add("its producer's last transaction was COMMITTED");
     }
-    if (doubt.hidden()) {
-      facts.add("consumers may have skipped it");
+    if (doubt.missed()) {
+      facts.add("consumers may have missed records");
     }
     return facts.isEmpty() ? "" : " (%s)".formatted(String.join("; ", facts));
   }

@@ -46,7 +46,7 @@ public record DoubtfulTransactions(
     Set<TransactionDoubt> known = incident.observations().hints().inDoubt();
     Map<OpenTransaction.Key, TransactionDoubt> doubts = new TreeMap<>(ORDER);
     known.forEach(doubt -> doubts.put(doubt.transaction(), doubt));
-    addNew(doubts, open);
+    addRecords(doubts, open);
     for (BlockingTransaction transaction : open) {
       OpenTransaction.Key key = transaction.open().key();
       if (transaction.marker().isPresent()) {
@@ -54,12 +54,12 @@ public record DoubtfulTransactions(
       }
       doubts.computeIfPresent(key, (same, doubt) -> doubt.seenOpen(transaction.open()));
     }
-    applySavedMarkers(doubts);
+    doubts.values().removeIf(this::hasEarlierMarker);
     askLeaders(doubts, open);
     for (PartitionHealth state : health.topic(ClusterHealth.TRANSACTIONS)) {
       if (setBack(state, incident)) {
         for (OpenTransaction.Key key : salvaged.unfinishedCommits(state.id()).transactions()) {
-          doubts.put(key, TransactionDoubt.of(key, ReplicaLog.NO_EPOCH, /* logEnd= */ 0));
+          doubts.put(key, TransactionDoubt.of(key, ReplicaLog.NO_EPOCH));
         }
       }
     }
@@ -69,30 +69,35 @@ public record DoubtfulTransactions(
     return List.of(new IncidentEvent.TransactionsInDoubt(List.copyOf(doubts.values())));
   }
 
-  private void addNew(
+  /** Adds new doubts, and extends those whose producers have written more without a marker. */
+  private void addRecords(
       Map<OpenTransaction.Key, TransactionDoubt> doubts, List<BlockingTransaction> open)
       throws InterruptedException {
-    List<OpenTransaction.Key> found = new ArrayList<>();
+    List<OpenTransaction> grown = new ArrayList<>();
     Map<TopicPartition, Set<Integer>> partitions = new HashMap<>();
     for (BlockingTransaction transaction : open) {
-      OpenTransaction.Key key = transaction.open().key();
-      if (!doubts.containsKey(key)
-          && transaction.marker().isEmpty()
-          && mayBeCommitted(transaction)) {
-        found.add(key);
-        partitions.put(key.id(), Set.of());
+      TransactionDoubt known = doubts.get(transaction.open().key());
+      boolean newRecords =
+          known == null || transaction.open().lastWriteMs() > known.extent().lastWriteMs();
+      if (newRecords && transaction.marker().isEmpty() && mayBeCommitted(transaction)) {
+        grown.add(transaction.open());
+        partitions.put(transaction.open().id(), Set.of());
       }
     }
-    if (found.isEmpty()) {
+    if (grown.isEmpty()) {
       return;
     }
     Map<TopicPartition, LeaderLog> logs =
         context.cluster().repairs().logs(health, partitions, context.settings().checkTimeout());
-    for (OpenTransaction.Key key : found) {
+    for (OpenTransaction transaction : grown) {
+      OpenTransaction.Key key = transaction.key();
       int epoch = health.partition(key.id()).orElseThrow().leaderEpoch();
       LeaderLog log = logs.get(key.id());
+      long logEnd = log == null ? Long.MAX_VALUE : log.endOffset();
+      TransactionDoubt doubt = doubts.getOrDefault(key, TransactionDoubt.of(key, epoch));
       doubts.put(
-          key, TransactionDoubt.of(key, epoch, log == null ? Long.MAX_VALUE : log.endOffset()));
+          key,
+          doubt.withExtent(new TransactionDoubt.Extent(epoch, logEnd, transaction.lastWriteMs())));
     }
   }
 
@@ -149,24 +154,17 @@ public record DoubtfulTransactions(
     return marker.leaderEpoch() < doubt.leaderEpoch();
   }
 
-  /**
-   * Removes the doubts whose own markers are saved. A later saved marker may be that of any later
-   * transaction, but an abort has hidden the records until it was truncated.
-   */
-  private void applySavedMarkers(Map<OpenTransaction.Key, TransactionDoubt> doubts) {
-    for (TransactionDoubt doubt : List.copyOf(doubts.values())) {
-      OpenTransaction.Key key = doubt.transaction();
-      Optional<SalvagedEvidence.Marker> marker =
-          health
-              .partition(key.id())
-              .filter(any -> key.startOffset() != OpenTransaction.Key.NO_OFFSET)
-              .flatMap(partition -> salvaged.marker(key, partition.topicId()));
-      if (marker.isPresent() && precedes(marker.get(), doubt)) {
-        doubts.remove(key);
-      } else if (marker.isPresent() && !marker.get().committed()) {
-        doubts.put(key, doubt.asHidden());
-      }
+  /** Once a transaction has ended, a later saved marker may be that of any later transaction. */
+  private boolean hasEarlierMarker(TransactionDoubt doubt) {
+    OpenTransaction.Key key = doubt.transaction();
+    Optional<PartitionHealth> partition = health.partition(key.id());
+    if (key.startOffset() == OpenTransaction.Key.NO_OFFSET || partition.isEmpty()) {
+      return false;
     }
+    return salvaged
+        .marker(key, partition.get().topicId())
+        .filter(marker -> precedes(marker, doubt))
+        .isPresent();
   }
 
   /** Removes the doubts whose records a later commit has made readable, as far as time allows. */
@@ -183,7 +181,7 @@ public record DoubtfulTransactions(
       boolean stable =
           key.startOffset() != OpenTransaction.Key.NO_OFFSET
               && key.startOffset() < stableEnds.getOrDefault(key.id(), Long.MAX_VALUE);
-      if (stable && !doubt.hidden() && health.hasWorkingLeader(key.id())) {
+      if (stable && !doubt.missed() && health.hasWorkingLeader(key.id())) {
         ended.add(doubt);
       }
     }
@@ -201,10 +199,13 @@ public record DoubtfulTransactions(
         if (first.isEmpty()) {
           continue;
         }
-        if (begins(first.get(), doubt) && !first.get().aborted()) {
+        // A truncation may have cut its last records, or an abort that let consumers pass it.
+        boolean truncated =
+            setBack(health.partition(doubt.transaction().id()).orElseThrow(), incident);
+        if (begins(first.get(), doubt) && !first.get().aborted() && !truncated) {
           doubts.remove(doubt.transaction());
         } else {
-          doubts.put(doubt.transaction(), doubt.asHidden());
+          doubts.put(doubt.transaction(), doubt.asMissed());
         }
       }
     }
