@@ -54,21 +54,21 @@ final class DoubtfulTransactionsTest extends RestoreFixture {
     return JsonDocument.unknownTopics(verb("check --output json").tree(), "TRANSACTION_CUT");
   }
 
+  /** Producer 7 has a transaction of epoch 3 open since offset 8. */
   private void hang(String state, int epoch, long startedMs) {
-    hang(state, epoch, startedMs, 1_000);
+    hang(coordinated(state, epoch, startedMs), 8, 3, 1, 1_000);
   }
 
-  /** Producer 7 has a transaction of epoch 3 open since offset 8. */
-  private void hang(String state, int epoch, long startedMs, long lastWriteMs) {
+  private void hang(Coordinated last, long offset, int epoch, int sequence, long lastWriteMs) {
+    OpenTransaction open =
+        new OpenTransaction(
+            PAY, 7, epoch, 0, offset, sequence, lastWriteMs, Observed.known(Optional.of(last)));
+    incident.rig.cluster.repairs().open.add(open);
+  }
+
+  private static Coordinated coordinated(String state, int epoch, long startedMs) {
     Set<TopicPartition> partitions = state.equals("Ongoing") ? Set.of(PAY) : Set.of();
-    Coordinated last =
-        new Coordinated("app", state, epoch, startedMs, 60_000, partitions, /* stuck= */ false);
-    incident
-        .rig
-        .cluster
-        .repairs()
-        .open
-        .add(new OpenTransaction(PAY, 7, 3, 0, 8, lastWriteMs, Observed.known(Optional.of(last))));
+    return new Coordinated("app", state, epoch, startedMs, 60_000, partitions, /* stuck= */ false);
   }
 
   private void returnWithoutLoss() {
@@ -123,7 +123,7 @@ final class DoubtfulTransactionsTest extends RestoreFixture {
     returnWithoutLoss();
     long now = RestoreRig.WRITTEN_MS + Duration.ofHours(1).toMillis();
     long startedMs = now - Duration.ofSeconds(ageSeconds).toMillis();
-    hang("Ongoing", 3, startedMs, startedMs - 1);
+    hang(coordinated("Ongoing", 3, startedMs), 8, 3, 1, startedMs - 1);
 
     assertThat(topicsInDoubt()).isEqualTo(inDoubt ? List.of("pay") : List.of());
   }
@@ -358,16 +358,22 @@ final class DoubtfulTransactionsTest extends RestoreFixture {
   }
 
   @ParameterizedTest
-  @CsvSource({"1000, a", "1001, a b"})
+  @CsvSource({
+    "3, 1, 1000, a",
+    "3, 2, 1000, a b",
+    "3, 2, 999, a b",
+    "4, 1, 1000, a b",
+    "3, 0, 1000, a b"
+  })
   void a_doubt_covers_the_log_as_it_was_when_a_check_saw_the_newest_record(
-      long laterWriteMs, String restored) {
+      int laterEpoch, int laterSequence, long laterWriteMs, String restored) {
     // One epoch less than after an outage: the leader is still in epoch 0.
     incident.rig.cluster.put(pay().alive(3, "0:11").dead(1).leader(3).isr(3).passedOn(-1));
     hang("CompleteCommit", 4, 900);
     verb("check");
     incident.rig.cluster.repairs().open.clear();
     incident.rig.cluster.put(pay().alive(3, "0:13").dead(1).leader(3).isr(3).passedOn(-1));
-    hang("CompleteCommit", 4, 900, laterWriteMs);
+    hang(coordinated("CompleteCommit", 5, 900), 8, laterEpoch, laterSequence, laterWriteMs);
     verb("check");
     incident.rig.cluster.repairs().open.clear();
     incident.lose(
@@ -384,12 +390,9 @@ final class DoubtfulTransactionsTest extends RestoreFixture {
   @Test
   void a_marker_between_aborted_and_doubtful_records_counts_as_no_record() {
     returnWithoutLoss();
-    Coordinated last =
-        new Coordinated("app", "CompleteCommit", 4, 900, 60_000, Set.of(), /* stuck= */ false);
-    List<OpenTransaction> open = incident.rig.cluster.repairs().open;
-    open.add(new OpenTransaction(PAY, 7, 3, 0, 12, 1_000, Observed.known(Optional.of(last))));
+    hang(coordinated("CompleteCommit", 4, 900), 12, 3, 1, 1_000);
     verb("check");
-    open.clear();
+    incident.rig.cluster.repairs().open.clear();
     incident.holds(
         3,
         transactional(0, 10, 7, "a"),

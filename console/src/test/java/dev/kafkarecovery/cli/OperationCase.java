@@ -150,6 +150,7 @@ enum OperationCase {
                     3,
                     0,
                     17,
+                    0,
                     1,
                     Observed.known(
                         Optional.of(

@@ -402,6 +402,7 @@ final class ReleasedIncident {
               3,
               0,
               17,
+              0,
               1,
               Observed.known(
                   Optional.of(

@@ -192,7 +192,7 @@ final class ScenarioState {
     long lastWrite = now - 1_000L * number(options, "idle", 0);
     kafka.open.add(
         new OpenTransaction(
-            id, name.hashCode(), 3, 0, 17, lastWrite, Observed.known(Optional.of(coordinated))));
+            id, name.hashCode(), 3, 0, 17, 0, lastWrite, Observed.known(Optional.of(coordinated))));
     kafka.lastWriteMs.put(id, now);
   }
 

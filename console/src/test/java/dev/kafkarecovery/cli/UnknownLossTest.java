@@ -304,7 +304,9 @@ final class UnknownLossTest extends RestoreFixture {
     rig.cluster
         .repairs()
         .open
-        .add(new OpenTransaction(RestoreRig.PAY, 7, 3, 0, 8, 1, Observed.known(Optional.empty())));
+        .add(
+            new OpenTransaction(
+                RestoreRig.PAY, 7, 3, 0, 8, 0, 1, Observed.known(Optional.empty())));
     sum("repair transactions --yes");
 
     assertThat(causes(sum("check"))).isEqualTo("TRANSACTION_CUT");

@@ -13,6 +13,7 @@ import dev.kafkarecovery.cluster.ClusterRepairs;
 import dev.kafkarecovery.cluster.ConsumerGroups;
 import dev.kafkarecovery.cluster.DiskUsage;
 import dev.kafkarecovery.cluster.ElectionTraces;
+import dev.kafkarecovery.cluster.LeaderLog;
 import dev.kafkarecovery.cluster.LogDirectory;
 import dev.kafkarecovery.cluster.OpenTransactions;
 import dev.kafkarecovery.cluster.PartitionHealth;
@@ -112,11 +113,14 @@ final class CheckInputReader {
                     .run(seen, health, search.searched(), found::notJournalled),
                 health,
                 found);
-    List<BlockingTransaction> open = transactions.judge(producers, incident, salvaged(incident));
+    Map<TopicPartition, LeaderLog> logs = transactions.logs(producers);
+    List<BlockingTransaction> open =
+        transactions.judge(producers, logs, incident, salvaged(incident));
     incident =
         context.withEvents(
             incident,
-            new DoubtfulTransactions(context, health, incident, salvaged(incident)).news(open),
+            new DoubtfulTransactions(context, health, incident, salvaged(incident))
+                .news(open, logs),
             found::notJournalled);
     UnsavedRecords unsaved = comparison.compare(incident, found::notJournalled);
     Set<Integer> lost =

@@ -6,7 +6,8 @@ import java.util.Set;
 /**
  * A transaction without an end marker in a leader's log.
  *
- * @param lastWriteMs the timestamp of its producer's last record
+ * @param lastSequence the sequence number of its producer's last record
+ * @param lastWriteMs the timestamp of that record, which the producer may have chosen
  * @param coordinator what a coordinator has for this producer ID; known and empty if none has it
  */
 public record OpenTransaction(
@@ -15,6 +16,7 @@ public record OpenTransaction(
     int producerEpoch,
     int coordinatorEpoch,
     long startOffset,
+    int lastSequence,
     long lastWriteMs,
     Observed<Optional<Coordinated>> coordinator) {
   /**
@@ -72,6 +74,13 @@ public record OpenTransaction(
 
   public OpenTransaction with(Observed<Optional<Coordinated>> found) {
     return new OpenTransaction(
-        id, producerId, producerEpoch, coordinatorEpoch, startOffset, lastWriteMs, found);
+        id,
+        producerId,
+        producerEpoch,
+        coordinatorEpoch,
+        startOffset,
+        lastSequence,
+        lastWriteMs,
+        found);
   }
 }

@@ -22,10 +22,16 @@ public record TransactionDoubt(
    * The leader's log when a check first saw the transaction with its newest record.
    *
    * @param logEnd {@link Long#MAX_VALUE} if it is unknown
-   * @param lastWriteMs the timestamp of that record
+   * @param producerEpoch that of the newest record
+   * @param sequence that of the newest record
    */
-  public record Extent(int leaderEpoch, long logEnd, long lastWriteMs) {
-    private static final Extent NONE = new Extent(ReplicaLog.NO_EPOCH, 0, Long.MIN_VALUE);
+  public record Extent(int leaderEpoch, long logEnd, int producerEpoch, int sequence) {
+    private static final Extent NONE = new Extent(ReplicaLog.NO_EPOCH, 0, -1, -1);
+
+    /** Any other last record may be new: sequences wrap, and an election can set epochs back. */
+    public boolean endsWithLastRecordOf(OpenTransaction open) {
+      return producerEpoch == open.producerEpoch() && sequence == open.lastSequence();
+    }
   }
 
   /** Returns a doubt that covers no record yet. */

@@ -122,6 +122,7 @@ record ProducerStates(
               producer.producerEpoch(),
               producer.coordinatorEpoch(),
               producer.currentTxnStartOffset(),
+              producer.lastSequence(),
               producer.lastTimestamp(),
               Observed.unknown(Observed.Reason.NOT_REQUESTED, ""));
       if (state.producerEpoch() > 0) {

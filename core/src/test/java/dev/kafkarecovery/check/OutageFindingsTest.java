@@ -127,6 +127,7 @@ final class OutageFindingsTest {
             3,
             0,
             50,
+            0,
             now - 1_000 * writtenAgo,
             Observed.known(
                 Optional.of(

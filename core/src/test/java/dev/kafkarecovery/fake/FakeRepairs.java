@@ -159,6 +159,7 @@ public final class FakeRepairs implements ClusterRepairs {
             3,
             0,
             17,
+            0,
             1,
             Observed.known(
                 Optional.of(

@@ -2,12 +2,14 @@ package dev.kafkarecovery.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ConsumerGroups;
 import dev.kafkarecovery.cluster.CoordinatorFault;
 import dev.kafkarecovery.cluster.GroupCommit;
+import dev.kafkarecovery.cluster.OpenTransaction;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.Reassignment;
 import dev.kafkarecovery.cluster.TopicClient;
@@ -26,6 +28,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
+import org.apache.kafka.common.message.DescribeProducersResponseData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
@@ -196,6 +199,35 @@ final class CoordinatorReadsTest {
           .isInstanceOf(TopicClient.Failure.class)
           .hasMessageContaining("200 ms");
     }
+  }
+
+  @Test
+  void an_open_transaction_has_its_producers_last_record() throws Exception {
+    var producer =
+        new DescribeProducersResponseData.ProducerState()
+            .setProducerId(7)
+            .setProducerEpoch(3)
+            .setCurrentTxnStartOffset(8)
+            .setLastSequence(41)
+            .setLastTimestamp(1_000);
+    var partition =
+        new DescribeProducersResponseData.PartitionResponse().setActiveProducers(List.of(producer));
+    var topic =
+        new DescribeProducersResponseData.TopicResponse()
+            .setName("pay")
+            .setPartitions(List.of(partition));
+    broker.on(
+        ApiKeys.DESCRIBE_PRODUCERS,
+        AbstractRequest.class,
+        any -> new DescribeProducersResponseData().setTopics(List.of(topic)));
+    ClusterHealth health = start("pay");
+
+    assertThat(cluster.repairs().transactions(health, health.partitions().keySet(), LIMIT).open())
+        .extracting(
+            OpenTransaction::producerEpoch,
+            OpenTransaction::lastSequence,
+            OpenTransaction::lastWriteMs)
+        .containsExactly(tuple(3, 41, 1_000L));
   }
 
   private static OffsetFetchResponseGroup commitAt42(String group) {

@@ -42,15 +42,18 @@ public record DoubtfulTransactions(
           .thenComparingLong(OpenTransaction.Key::startOffset);
 
   /** Returns an event if the journals have other doubts. */
-  public List<IncidentEvent> news(List<BlockingTransaction> open) throws InterruptedException {
+  public List<IncidentEvent> news(
+      List<BlockingTransaction> open, Map<TopicPartition, LeaderLog> logs)
+      throws InterruptedException {
     Set<TransactionDoubt> known = incident.observations().hints().inDoubt();
     Map<OpenTransaction.Key, TransactionDoubt> doubts = new TreeMap<>(ORDER);
     known.forEach(doubt -> doubts.put(doubt.transaction(), doubt));
-    addRecords(doubts, open);
     for (BlockingTransaction transaction : open) {
       OpenTransaction.Key key = transaction.open().key();
       if (transaction.marker().isPresent()) {
         doubts.remove(key);
+      } else if (mayBeCommitted(transaction)) {
+        addRecords(doubts, transaction.open(), logs);
       }
       doubts.computeIfPresent(key, (same, doubt) -> doubt.seenOpen(transaction.open()));
     }
@@ -69,36 +72,23 @@ public record DoubtfulTransactions(
     return List.of(new IncidentEvent.TransactionsInDoubt(List.copyOf(doubts.values())));
   }
 
-  /** Adds new doubts, and extends those whose producers have written more without a marker. */
+  /** Adds a new doubt, or extends one whose producer has written more without a marker. */
   private void addRecords(
-      Map<OpenTransaction.Key, TransactionDoubt> doubts, List<BlockingTransaction> open)
-      throws InterruptedException {
-    List<OpenTransaction> grown = new ArrayList<>();
-    Map<TopicPartition, Set<Integer>> partitions = new HashMap<>();
-    for (BlockingTransaction transaction : open) {
-      TransactionDoubt known = doubts.get(transaction.open().key());
-      boolean newRecords =
-          known == null || transaction.open().lastWriteMs() > known.extent().lastWriteMs();
-      if (newRecords && transaction.marker().isEmpty() && mayBeCommitted(transaction)) {
-        grown.add(transaction.open());
-        partitions.put(transaction.open().id(), Set.of());
-      }
-    }
-    if (grown.isEmpty()) {
+      Map<OpenTransaction.Key, TransactionDoubt> doubts,
+      OpenTransaction open,
+      Map<TopicPartition, LeaderLog> logs) {
+    int epoch = health.partition(open.id()).orElseThrow().leaderEpoch();
+    TransactionDoubt doubt =
+        doubts.getOrDefault(open.key(), TransactionDoubt.of(open.key(), epoch));
+    if (doubt.extent().endsWithLastRecordOf(open)) {
       return;
     }
-    Map<TopicPartition, LeaderLog> logs =
-        context.cluster().repairs().logs(health, partitions, context.settings().checkTimeout());
-    for (OpenTransaction transaction : grown) {
-      OpenTransaction.Key key = transaction.key();
-      int epoch = health.partition(key.id()).orElseThrow().leaderEpoch();
-      LeaderLog log = logs.get(key.id());
-      long logEnd = log == null ? Long.MAX_VALUE : log.endOffset();
-      TransactionDoubt doubt = doubts.getOrDefault(key, TransactionDoubt.of(key, epoch));
-      doubts.put(
-          key,
-          doubt.withExtent(new TransactionDoubt.Extent(epoch, logEnd, transaction.lastWriteMs())));
-    }
+    LeaderLog log = logs.get(open.id());
+    long logEnd = log == null ? Long.MAX_VALUE : log.endOffset();
+    doubts.put(
+        open.key(),
+        doubt.withExtent(
+            new TransactionDoubt.Extent(epoch, logEnd, open.producerEpoch(), open.lastSequence())));
   }
 
   /**

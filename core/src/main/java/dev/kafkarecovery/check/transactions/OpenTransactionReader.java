@@ -46,20 +46,27 @@ public record OpenTransactionReader(RecoveryContext context, ClusterHealth healt
         || partition.service() == PartitionHealth.Service.STALLED;
   }
 
-  public List<BlockingTransaction> judge(
-      OpenTransactions open, IncidentHistory incident, SalvagedEvidence salvaged)
-      throws InterruptedException {
-    RepairHistory past = incident.repairs();
+  /** Reads the leaders' logs that have open transactions, with the end of the previous epoch. */
+  public Map<TopicPartition, LeaderLog> logs(OpenTransactions open) throws InterruptedException {
     Map<TopicPartition, Set<Integer>> epochs = new HashMap<>();
-    Map<Long, Long> lastWrites = new HashMap<>();
     for (OpenTransaction transaction : open.open()) {
       epochs.put(
           transaction.id(),
           Set.of(Math.max(0, health.partition(transaction.id()).orElseThrow().leaderEpoch() - 1)));
+    }
+    return context.cluster().repairs().logs(health, epochs, context.settings().checkTimeout());
+  }
+
+  public List<BlockingTransaction> judge(
+      OpenTransactions open,
+      Map<TopicPartition, LeaderLog> logs,
+      IncidentHistory incident,
+      SalvagedEvidence salvaged) {
+    RepairHistory past = incident.repairs();
+    Map<Long, Long> lastWrites = new HashMap<>();
+    for (OpenTransaction transaction : open.open()) {
       lastWrites.merge(transaction.producerId(), transaction.lastWriteMs(), Math::max);
     }
-    Map<TopicPartition, LeaderLog> logs =
-        context.cluster().repairs().logs(health, epochs, context.settings().checkTimeout());
     Optional<Instant> elected = past.lastElection();
     long longAgo = health.cluster().takenAt().minus(BlockingTransaction.LONG).toEpochMilli();
     List<BlockingTransaction> judged = new ArrayList<>();

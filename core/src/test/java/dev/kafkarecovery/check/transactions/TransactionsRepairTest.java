@@ -52,6 +52,7 @@ final class TransactionsRepairTest {
             3,
             0,
             17,
+            0,
             1,
             Observed.known(
                 Optional.of(
@@ -75,7 +76,14 @@ final class TransactionsRepairTest {
   void nothing_is_aborted_while_a_coordinator_is_unavailable() throws InterruptedException {
     rig.kafka.open.add(
         new OpenTransaction(
-            ORDERS, 7, 3, 0, 17, 1, Observed.unknown(Observed.Reason.NOT_RESPONDING, "loading")));
+            ORDERS,
+            7,
+            3,
+            0,
+            17,
+            0,
+            1,
+            Observed.unknown(Observed.Reason.NOT_RESPONDING, "loading")));
     apply(rig.transactions("producer 7"));
     assertThat(rig.kafka.sent).isEmpty();
     assertThat(rig.check().applicationsWork()).isFalse();
@@ -105,7 +113,7 @@ final class TransactionsRepairTest {
   void an_unlisted_producer_needs_naming_unless_it_spans_a_journalled_election()
       throws InterruptedException {
     rig.kafka.open.add(
-        new OpenTransaction(ORDERS, 7, 3, 0, 17, 1, Observed.known(Optional.empty())));
+        new OpenTransaction(ORDERS, 7, 3, 0, 17, 0, 1, Observed.known(Optional.empty())));
     assertThat(rig.transactions().planned()).isZero();
     assertThat(rig.transactions("producer 7").consent().words()).contains("fence 1");
     rig.cluster.put(partition("orders", 0).alive(1, "0:100").dead(3).isr(3));
@@ -133,6 +141,7 @@ final class TransactionsRepairTest {
             3,
             0,
             17,
+            0,
             1,
             Observed.known(
                 Optional.of(
