@@ -73,7 +73,9 @@ final class VerbOperator {
     String offer = step.findValuesAsText("command").get(0);
     Tool.Run run = run(offer + " --yes --output json");
     assertThat(run.status()).as(run.err()).isZero();
-    return new ObjectMapper().readTree(run.out()).get("steps").findValuesAsText("action");
+    JsonNode following = new ObjectMapper().readTree(run.out()).get("steps");
+    System.out.printf("%sSteps: %s%n", run.err(), following.findValuesAsText("text"));
+    return following.findValuesAsText("action");
   }
 
   /** The options that reach every broker's disk and log over the lab's SSH line. */
