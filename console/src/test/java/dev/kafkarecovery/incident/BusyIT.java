@@ -6,6 +6,7 @@ import dev.kafkarecovery.lab.Lab;
 import dev.kafkarecovery.lab.LabSpec;
 import dev.kafkarecovery.lab.LineSpeed;
 import dev.kafkarecovery.lab.Prerequisite;
+import dev.kafkarecovery.lab.Topics;
 import dev.kafkarecovery.lab.busy.Busy;
 import dev.kafkarecovery.lab.busy.Judge;
 import dev.kafkarecovery.lab.busy.Judgement;
@@ -45,6 +46,8 @@ final class BusyIT {
   @Test
   void verbs_elect_beside_a_recovering_leader_and_bring_back_its_records() throws Exception {
     try (Lab lab = start()) {
+      // A broker that would truncate a closed segment of a compacted topic has to be stopped.
+      new Topics(lab.admin()).configure("accounts.state", "segment.ms", "3600000");
       Outage.LEADER_LOST.strike(lab, System.out::println);
       lab.startBroker(3);
       // Slowing waits for the recovery to begin. Logs this small would still load before the
