@@ -99,20 +99,20 @@ final class EarlierSteps {
   /** A step for offline partitions counts only for those of them that these elections may harm. */
   static List<Step> of(Advice advice, ElectionProposal proposal) {
     Set<TopicPartition> lossy = new HashSet<>();
-    Set<Integer> unsaved = new TreeSet<>();
+    Set<Integer> harmed = new TreeSet<>();
     for (PlannedElection election : proposal.plan().elections()) {
       if (!election.losesNothing()) {
         lossy.add(election.id());
-        unsaved.addAll(election.loss().unreadBrokers());
+        harmed.addAll(election.loss().unreadBrokers());
       }
     }
     for (int node : advice.nodes().keySet()) {
       if (advice.start(node).pod().isPresent()
-          && !advice.starting().leftUnsaved(proposal, node).isEmpty()) {
-        unsaved.add(node);
+          && !advice.starting().atRiskOnReturn(proposal, node).isEmpty()) {
+        harmed.add(node);
       }
     }
-    List<Step> earlier = holds(advice, unsaved);
+    List<Step> earlier = holds(advice, harmed);
     for (Step step : of(advice, Stage.BROKERS)) {
       boolean comesFirst =
           step.stage().compareTo(Stage.ELECTIONS) < 0 || step.action() == Action.KEEP_DOWN;
@@ -137,10 +137,10 @@ final class EarlierSteps {
    * Pods start by themselves, and then truncate what an election has not saved. They are held as
    * far as the quorum survives it, since the election needs a controller.
    */
-  private static List<Step> holds(Advice advice, Set<Integer> unsaved) {
+  private static List<Step> holds(Advice advice, Set<Integer> harmed) {
     Set<Integer> toHold = new TreeSet<>(advice.nodesTo(Action.HOLD_POD));
     Set<Integer> needed = new TreeSet<>();
-    for (int node : unsaved) {
+    for (int node : harmed) {
       if (toHold.contains(node)
           || advice.start(node).pod().filter(pod -> pod.state() != NodePod.State.HELD).isEmpty()) {
         continue;

@@ -4,6 +4,7 @@ import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.operation.election.ElectionProposal;
 import dev.kafkarecovery.plan.Decision;
@@ -84,7 +85,7 @@ public final class StartingBrokers {
   }
 
   /**
-   * Returns the starting brokers that these elections leave with unsaved records, and that then
+   * Returns the starting brokers whose return after these elections may lose records, and that then
    * have to be stopped. A pod is held beforehand instead.
    */
   public Map<Integer, List<TopicPartition>> toStopAfter(ElectionProposal proposal) {
@@ -92,7 +93,7 @@ public final class StartingBrokers {
     for (int broker : evidence.nodes().keySet()) {
       boolean runs = evidence.starting(broker) || evidence.start(broker).running();
       if (runs && evidence.pod(broker).isEmpty()) {
-        brokers.put(broker, leftUnsaved(proposal, broker));
+        brokers.put(broker, atRiskOnReturn(proposal, broker));
       }
     }
     brokers.values().removeIf(List::isEmpty);
@@ -100,14 +101,16 @@ public final class StartingBrokers {
   }
 
   /**
-   * Returns the partitions in which these elections may leave a broker's disk with unsaved records.
+   * Returns the partitions in which these elections may leave a broker's disk with unsaved records,
+   * or with a log that following the new leader does not mend.
    */
-  List<TopicPartition> leftUnsaved(ElectionProposal proposal, int broker) {
+  List<TopicPartition> atRiskOnReturn(ElectionProposal proposal, int broker) {
     List<TopicPartition> ids = new ArrayList<>();
     for (PlannedElection election : proposal.plan().elections()) {
       PartitionState partition =
           Objects.requireNonNull(proposal.decisions().get(election.id())).partition();
-      if (leavesUnsaved(election, partition, broker, proposal)) {
+      if (leavesUnsaved(election, partition, broker, proposal)
+          || leavesDifferent(election, partition, broker)) {
         ids.add(election.id());
       }
     }
@@ -133,6 +136,14 @@ public final class StartingBrokers {
         && Truncation.offset(partition, election.leader(), broker).orElse(0)
             < partition.log(broker).orElseThrow().endOffset()
         && !savedEarlier(election, partition);
+  }
+
+  private static boolean leavesDifferent(
+      PlannedElection election, PartitionState partition, int broker) {
+    Optional<ReplicaLog> led = partition.log(election.leader());
+    Optional<ReplicaLog> own =
+        partition.replica(broker).filter(Replica::onDisk).flatMap(Replica::latestLog);
+    return led.isPresent() && own.isPresent() && Truncation.staysDifferent(led.get(), own.get());
   }
 
   private boolean savedEarlier(PlannedElection election, PartitionState partition) {

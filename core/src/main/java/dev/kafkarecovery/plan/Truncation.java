@@ -112,6 +112,13 @@ public final class Truncation {
             < Math.min(leader.endOffset(), follower.endOffset());
   }
 
+  /** Whether a follower may rejoin the ISR with other records than its leader's. */
+  public static boolean staysDifferent(ReplicaLog leader, ReplicaLog follower) {
+    return isSkipped(leader, follower)
+        || keepsEmptyStart(leader, follower)
+        || mayLoseKeys(leader, follower);
+  }
+
   /**
    * Returns the live replicas of which a rule holds if they follow a broker.
    *

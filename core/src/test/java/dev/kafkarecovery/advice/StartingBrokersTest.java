@@ -18,6 +18,7 @@ import dev.kafkarecovery.cluster.LastSeenLogs;
 import dev.kafkarecovery.cluster.LogFlaw;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -379,6 +380,27 @@ final class StartingBrokersTest {
     Advice advice = advise(LONG, waiting("same", "0:10"), waiting("more", "0:15"));
 
     assertThat(advice.starting().toStopAfter(Advised.proposal(advice))).hasToString("{3=[more-0]}");
+  }
+
+  @Test
+  void an_election_with_a_save_names_the_broker_whose_log_would_stay_different() {
+    Advice advice =
+        advise(
+            LONG,
+            waiting("saved", "0:15"),
+            waiting("cleaned", "0:15")
+                .with(own -> own.withLog(own.log().map(log -> log.cleanableIf(true, 11)))),
+            waiting("kept", "0:15")
+                .with(own -> own.withLog(own.log().map(log -> log.cleanableIf(true, 10)))),
+            partition("emptied", 0).alive(1, "0:10").onDisk(3, 15, "").isr(3),
+            partition("epochs", 0)
+                .alive(1, "0:8 2:10")
+                .with(led -> led.withLog(led.log().map(ReplicaLog::withEpochsLost)))
+                .onDisk(3, "0:15")
+                .isr(3));
+
+    assertThat(advice.starting().toStopAfter(Advised.proposal(advice, Optional.of(Path.of("s")))))
+        .hasToString("{3=[cleaned-0, emptied-0, epochs-0]}");
   }
 
   @Test

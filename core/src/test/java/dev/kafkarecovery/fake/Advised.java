@@ -21,6 +21,7 @@ import dev.kafkarecovery.operation.election.ElectionProposal;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.store.SnapshotFile;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -84,6 +85,10 @@ public final class Advised {
 
   /** Of the recommended elections. */
   public static ElectionProposal proposal(Advice advice) {
+    return proposal(advice, Optional.empty());
+  }
+
+  public static ElectionProposal proposal(Advice advice, Optional<Path> salvageDirectory) {
     ClusterSnapshot snapshot = advice.cluster().orElseThrow();
     Collection<Decision> decisions = advice.partitions().decisions().values();
     return ElectionOperation.proposal(
@@ -92,7 +97,7 @@ public final class Advised {
         decisions,
         OptionalLong.empty(),
         BrokerWait.NONE,
-        Optional.empty(),
+        salvageDirectory,
         Set.of());
   }
 }

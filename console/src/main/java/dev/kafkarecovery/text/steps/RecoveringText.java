@@ -131,7 +131,7 @@ public record RecoveringText(Advice advice) {
             notices.add(
                 new Notice(
                     "Broker %d has to be stopped after this election".formatted(broker),
-                    "Broker %d runs, and will truncate any records of %s that the new leader lacks. This election may not save them all, so you have to stop that broker before it rejoins. A log recovery then begins again."
+                    "Broker %d runs, and will follow the new leaders of %s. It may then truncate records that this election does not save, or keep a log that differs from theirs, so you have to stop it before it rejoins. A log recovery then begins again."
                         .formatted(broker, Words.few(topics(ids))),
                     ids)));
     List<TopicPartition> beyondRewind = advice.beyondRewind(proposal);
