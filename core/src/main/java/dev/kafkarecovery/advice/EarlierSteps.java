@@ -108,7 +108,7 @@ final class EarlierSteps {
     }
     for (int node : advice.nodes().keySet()) {
       if (advice.start(node).pod().isPresent()
-          && !advice.starting().atRiskOnReturn(proposal, node).isEmpty()) {
+          && !advice.starting().harmOfReturn(proposal, node).none()) {
         harmed.add(node);
       }
     }

@@ -4,7 +4,6 @@ import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
-import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.operation.election.ElectionProposal;
 import dev.kafkarecovery.plan.Decision;
@@ -19,7 +18,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * What follows for the steps from the brokers that are starting, and that may serve at any moment.
@@ -85,36 +86,53 @@ public final class StartingBrokers {
   }
 
   /**
-   * Returns the starting brokers whose return after these elections may lose records, and that then
-   * have to be stopped. A pod is held beforehand instead.
+   * The partitions in which a broker's return after some elections may lose records.
+   *
+   * @param unsaved those in which its disk may keep records that are not saved
+   * @param different those in which it may rejoin the ISR with other records than the leader's
    */
-  public Map<Integer, List<TopicPartition>> toStopAfter(ElectionProposal proposal) {
-    Map<Integer, List<TopicPartition>> brokers = new TreeMap<>();
-    for (int broker : evidence.nodes().keySet()) {
-      boolean runs = evidence.starting(broker) || evidence.start(broker).running();
-      if (runs && evidence.pod(broker).isEmpty()) {
-        brokers.put(broker, atRiskOnReturn(proposal, broker));
-      }
+  public record HarmOfReturn(List<TopicPartition> unsaved, List<TopicPartition> different) {
+    public List<TopicPartition> partitions() {
+      Set<TopicPartition> all = new TreeSet<>(unsaved);
+      all.addAll(different);
+      return List.copyOf(all);
     }
-    brokers.values().removeIf(List::isEmpty);
-    return brokers;
+
+    boolean none() {
+      return unsaved.isEmpty() && different.isEmpty();
+    }
   }
 
   /**
-   * Returns the partitions in which these elections may leave a broker's disk with unsaved records,
-   * or with a log that following the new leader does not mend.
+   * Returns the starting brokers that have to be stopped after these elections. A pod is held
+   * beforehand instead.
    */
-  List<TopicPartition> atRiskOnReturn(ElectionProposal proposal, int broker) {
-    List<TopicPartition> ids = new ArrayList<>();
+  public Map<Integer, HarmOfReturn> toStopAfter(ElectionProposal proposal) {
+    Map<Integer, HarmOfReturn> brokers = new TreeMap<>();
+    for (int broker : evidence.nodes().keySet()) {
+      boolean runs = evidence.starting(broker) || evidence.start(broker).running();
+      if (runs && evidence.pod(broker).isEmpty()) {
+        brokers.put(broker, harmOfReturn(proposal, broker));
+      }
+    }
+    brokers.values().removeIf(HarmOfReturn::none);
+    return brokers;
+  }
+
+  HarmOfReturn harmOfReturn(ElectionProposal proposal, int broker) {
+    List<TopicPartition> unsaved = new ArrayList<>();
+    List<TopicPartition> different = new ArrayList<>();
     for (PlannedElection election : proposal.plan().elections()) {
       PartitionState partition =
           Objects.requireNonNull(proposal.decisions().get(election.id())).partition();
-      if (leavesUnsaved(election, partition, broker, proposal)
-          || leavesDifferent(election, partition, broker)) {
-        ids.add(election.id());
+      if (leavesUnsaved(election, partition, broker, proposal)) {
+        unsaved.add(election.id());
+      }
+      if (Truncation.staysDifferent(partition, election.leader(), broker)) {
+        different.add(election.id());
       }
     }
-    return ids;
+    return new HarmOfReturn(unsaved, different);
   }
 
   private boolean leavesUnsaved(
@@ -136,14 +154,6 @@ public final class StartingBrokers {
         && Truncation.offset(partition, election.leader(), broker).orElse(0)
             < partition.log(broker).orElseThrow().endOffset()
         && !savedEarlier(election, partition);
-  }
-
-  private static boolean leavesDifferent(
-      PlannedElection election, PartitionState partition, int broker) {
-    Optional<ReplicaLog> led = partition.log(election.leader());
-    Optional<ReplicaLog> own =
-        partition.replica(broker).filter(Replica::onDisk).flatMap(Replica::latestLog);
-    return led.isPresent() && own.isPresent() && Truncation.staysDifferent(led.get(), own.get());
   }
 
   private boolean savedEarlier(PlannedElection election, PartitionState partition) {

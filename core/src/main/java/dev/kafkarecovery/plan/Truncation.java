@@ -112,11 +112,19 @@ public final class Truncation {
             < Math.min(leader.endOffset(), follower.endOffset());
   }
 
-  /** Whether a follower may rejoin the ISR with other records than its leader's. */
-  public static boolean staysDifferent(ReplicaLog leader, ReplicaLog follower) {
-    return isSkipped(leader, follower)
-        || keepsEmptyStart(leader, follower)
-        || mayLoseKeys(leader, follower);
+  /** Whether the log on a broker's disk may rejoin the ISR with other records than a leader's. */
+  public static boolean staysDifferent(PartitionState partition, int leader, int follower) {
+    ReplicaLog led = partition.log(leader).orElse(null);
+    ReplicaLog own =
+        partition
+            .replica(follower)
+            .filter(Replica::onDisk)
+            .flatMap(Replica::latestLog)
+            .orElse(null);
+    if (led == null || own == null) {
+      return false;
+    }
+    return isSkipped(led, own) || keepsEmptyStart(led, own) || mayLoseKeys(led, own);
   }
 
   /**

@@ -2,7 +2,9 @@ package dev.kafkarecovery.advice;
 
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
+import dev.kafkarecovery.advice.StartingBrokers.HarmOfReturn;
 import dev.kafkarecovery.check.Finding;
 import dev.kafkarecovery.check.FindingAction;
 import dev.kafkarecovery.check.FindingStep;
@@ -379,7 +381,8 @@ final class StartingBrokersTest {
   void an_election_without_a_save_names_the_broker_that_it_would_stop() {
     Advice advice = advise(LONG, waiting("same", "0:10"), waiting("more", "0:15"));
 
-    assertThat(advice.starting().toStopAfter(Advised.proposal(advice))).hasToString("{3=[more-0]}");
+    assertThat(advice.starting().toStopAfter(Advised.proposal(advice)))
+        .isEqualTo(Map.of(3, new HarmOfReturn(firstOf("more"), List.of())));
   }
 
   @Test
@@ -400,7 +403,26 @@ final class StartingBrokersTest {
                 .isr(3));
 
     assertThat(advice.starting().toStopAfter(Advised.proposal(advice, Optional.of(Path.of("s")))))
-        .hasToString("{3=[cleaned-0, emptied-0, epochs-0]}");
+        .isEqualTo(Map.of(3, new HarmOfReturn(List.of(), firstOf("cleaned", "emptied", "epochs"))));
+  }
+
+  private static List<TopicPartition> firstOf(String... topics) {
+    return Stream.of(topics).map(topic -> new TopicPartition(topic, 0)).toList();
+  }
+
+  @Test
+  void a_lossless_election_that_would_stop_the_broker_is_only_offered() {
+    List<Step> steps =
+        advise(
+                LONG,
+                waiting("same", "0:10"),
+                partition("emptied", 0).alive(1, "0:10").onDisk(3, 10, "").isr(3))
+            .steps();
+
+    assertThat(steps)
+        .filteredOn(step -> step.action() == Action.ELECT)
+        .extracting(Step::partitions, Step::insteadOfWaiting)
+        .containsExactly(tuple(firstOf("same"), false), tuple(firstOf("emptied"), true));
   }
 
   @Test

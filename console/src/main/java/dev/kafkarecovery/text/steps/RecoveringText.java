@@ -2,6 +2,7 @@ package dev.kafkarecovery.text.steps;
 
 import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
+import dev.kafkarecovery.advice.StartingBrokers;
 import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -121,19 +122,33 @@ public record RecoveringText(Advice advice) {
     return partitions.stream().map(TopicPartition::topic).distinct().sorted().toList();
   }
 
+  private static Notice stop(int broker, StartingBrokers.HarmOfReturn harm) {
+    List<String> sentences = new ArrayList<>();
+    sentences.add("Broker %d runs, and you have to stop it before it rejoins.".formatted(broker));
+    if (!harm.unsaved().isEmpty()) {
+      sentences.add(
+          "It will truncate any records of %s that the new leader lacks, and this election may not save them all."
+              .formatted(Words.few(topics(harm.unsaved()))));
+    }
+    if (!harm.different().isEmpty()) {
+      sentences.add(
+          "Kafka may leave its logs of %s different from the new leader's, as it does with compacted or emptied ones. Before it starts again, a check says how to move them aside."
+              .formatted(Words.few(topics(harm.different()))));
+    }
+    sentences.add("A log recovery then begins again.");
+    return new Notice(
+        "Broker %d has to be stopped after this election".formatted(broker),
+        String.join(" ", sentences),
+        harm.partitions());
+  }
+
   /** Returns the warnings with which the review of these elections begins. */
   public List<Notice> notices(ElectionProposal proposal) {
     List<Notice> notices = new ArrayList<>();
     advice
         .starting()
         .toStopAfter(proposal)
-        .forEach((broker, ids) ->
-            notices.add(
-                new Notice(
-                    "Broker %d has to be stopped after this election".formatted(broker),
-                    "Broker %d runs, and will follow the new leaders of %s. It may then truncate records that this election does not save, or keep a log that differs from theirs, so you have to stop it before it rejoins. A log recovery then begins again."
-                        .formatted(broker, Words.few(topics(ids))),
-                    ids)));
+        .forEach((broker, harm) -> notices.add(stop(broker, harm)));
     List<TopicPartition> beyondRewind = advice.beyondRewind(proposal);
     if (!beyondRewind.isEmpty()) {
       notices.add(
