@@ -181,6 +181,16 @@ public record Decision(
         && partition.brokers(Replica::onDisk).containsAll(awaited);
   }
 
+  /**
+   * Whether a starting broker that it waits for would have to be stopped if this leader is elected,
+   * because it may rejoin the ISR with other records.
+   */
+  public boolean stopsAwaitedBroker(int elected) {
+    return kind == Kind.AWAIT_BROKER
+        && brokers.stream()
+            .anyMatch(broker -> Truncation.staysDifferent(partition, elected, broker));
+  }
+
   /** Whether one of {@code brokers} runs without the log directory of this partition. */
   public boolean diskOffline() {
     return !Collections.disjoint(

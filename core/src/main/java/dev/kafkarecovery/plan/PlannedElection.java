@@ -56,16 +56,17 @@ public record PlannedElection(TopicPartition id, int leader, Optional<Basis> bas
 
   /**
    * Whether this election certainly loses at most so many records. Those that its leader has only
-   * in remote storage count, since Kafka may delete their segments.
+   * in remote storage count, since Kafka may delete their segments. What a starting broker may
+   * rejoin without is not known.
    *
    * @param copied the partitions whose remote segments are saved or shown to be safe
    */
-  public boolean losesAtMost(long records, PartitionState partition, Set<TopicPartition> copied) {
+  public boolean losesAtMost(long records, Decision decision, Set<TopicPartition> copied) {
     long remote =
         losesNothing() || copied.contains(id)
             ? 0
-            : Impact.offloadedAtRisk(partition, leader).orElse(0);
-    return loss().atMost(records - remote);
+            : Impact.offloadedAtRisk(decision.partition(), leader).orElse(0);
+    return loss().atMost(records - remote) && !decision.stopsAwaitedBroker(leader);
   }
 
   /** Whether it was accepted although nobody could say what other replicas would remove. */

@@ -55,7 +55,7 @@ public record RecoveryPlanner(
       Decision wait = decision(partition, Kind.AWAIT_BROKER, best, awaited);
       boolean gainsNothing =
           wait.savableMeanwhile() && ControllerRule.known(partition) && wait.loss().none();
-      if (!gainsNothing || stopsAwaitedBroker(wait)) {
+      if (!gainsNothing || wait.stopsAwaitedBroker(wait.leader().orElseThrow())) {
         return wait;
       }
     }
@@ -66,13 +66,6 @@ public record RecoveryPlanner(
     return online
         ? decision(partition, Kind.UNDECIDED, Optional.empty(), awaited)
         : decision(partition, Kind.NO_REPLICA, Optional.empty(), startable(partition, awaited));
-  }
-
-  /** Whether an election would cost a starting broker a stop and a second log recovery. */
-  private static boolean stopsAwaitedBroker(Decision wait) {
-    int leader = wait.leader().orElseThrow();
-    return wait.brokers().stream()
-        .anyMatch(broker -> Truncation.staysDifferent(wait.partition(), leader, broker));
   }
 
   /**

@@ -30,9 +30,11 @@ import dev.kafkarecovery.fake.FakeTicker;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.fake.Snapshots;
 import dev.kafkarecovery.journal.RecordsAtRisk;
+import dev.kafkarecovery.operation.election.ElectionProposal;
 import dev.kafkarecovery.plan.AutomaticElections;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.StartRisks;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.plan.UnverifiedLogs;
@@ -423,6 +425,19 @@ final class StartingBrokersTest {
         .filteredOn(step -> step.action() == Action.ELECT)
         .extracting(Step::partitions, Step::insteadOfWaiting)
         .containsExactly(tuple(firstOf("same"), false), tuple(firstOf("emptied"), true));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 0:10, true", "10, '', false"})
+  void an_election_that_would_stop_the_broker_exceeds_a_loss_limit(
+      long start, String log, boolean within) {
+    Advice advice = advise(LONG, partition("pay", 0).alive(1, "0:10").onDisk(3, start, log).isr(3));
+    ElectionProposal proposal = Advised.proposal(advice);
+    PlannedElection election = proposal.plan().elections().get(0);
+
+    assertThat(election.loss().atMost(0)).isTrue();
+    assertThat(election.losesAtMost(0, proposal.decisions().get(election.id()), Set.of()))
+        .isEqualTo(within);
   }
 
   @Test

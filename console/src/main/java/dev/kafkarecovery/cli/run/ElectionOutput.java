@@ -16,6 +16,7 @@ import dev.kafkarecovery.operation.election.ElectionProgress;
 import dev.kafkarecovery.operation.election.ElectionProposal;
 import dev.kafkarecovery.operation.election.ExecutionListener;
 import dev.kafkarecovery.operation.election.LeaderOperation;
+import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.ElectionResult;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryReport;
@@ -32,6 +33,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -108,13 +110,17 @@ public final class ElectionOutput {
   }
 
   /** Reports elections that {@code --max-loss} leaves out. */
-  void leaveOut(List<PlannedElection> elections) {
+  void leaveOut(List<PlannedElection> elections, Map<TopicPartition, Decision> decisions) {
     if (!elections.isEmpty()) {
       failed();
     }
     warn(
         elections.stream()
-            .map(election -> ResultText.overLimit(election, options.maxLoss().orElseThrow()))
+            .map(election ->
+                ResultText.overLimit(
+                    election,
+                    Objects.requireNonNull(decisions.get(election.id())),
+                    options.maxLoss().orElseThrow()))
             .toList());
   }
 
@@ -126,7 +132,7 @@ public final class ElectionOutput {
   public void run(ElectionBasis basis, LeaderOperation operation, BrokerWait wait)
       throws InterruptedException {
     ElectionProposal proposal = operation.withClients();
-    leaveOut(proposal.overLimit());
+    leaveOut(proposal.overLimit(), proposal.decisions());
     List<PlannedElection> elections = proposal.plan().elections();
     if (elections.isEmpty() && proposal.unsent().isEmpty() && wait.partitions().isEmpty()) {
       return;

@@ -428,15 +428,15 @@ public final class RecoveryRun {
             new SnapshotFile.Saved(snapshot, recovery, advice.unsaved()), advice.nodes(), output);
     if (writesPlan) {
       RecoveryPlan plan = plan(snapshot, decisions);
-      Map<TopicPartition, PartitionState> states = new HashMap<>();
-      snapshot.partitions().forEach(partition -> states.put(partition.id(), partition));
+      Map<TopicPartition, Decision> byId = new HashMap<>();
+      decisions.forEach(decision -> byId.put(decision.id(), decision));
       Predicate<PlannedElection> within =
           election ->
               options.maxLoss().stream()
                   .allMatch(limit ->
                       election.losesAtMost(
-                          limit, Objects.requireNonNull(states.get(election.id())), copied));
-      elections.leaveOut(plan.elections().stream().filter(within.negate()).toList());
+                          limit, Objects.requireNonNull(byId.get(election.id())), copied));
+      elections.leaveOut(plan.elections().stream().filter(within.negate()).toList(), byId);
       return Optional.of(
           plan.with(plan.elections().stream().filter(within).toList())
               .explained(decisions, snapshot.takenAt()));

@@ -12,6 +12,7 @@ import dev.kafkarecovery.journal.Outage;
 import dev.kafkarecovery.operation.election.ElectionProposal;
 import dev.kafkarecovery.plan.ControllerRule;
 import dev.kafkarecovery.plan.DataLoss;
+import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.ElectionResult;
 import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.OrderResult;
@@ -251,7 +252,11 @@ public final class ResultText {
   }
 
   /** Why an election is left out by {@code --max-loss}. */
-  public static String overLimit(PlannedElection election, long limit) {
+  public static String overLimit(PlannedElection election, Decision decision, long limit) {
+    if (election.loss().atMost(limit) && decision.stopsAwaitedBroker(election.leader())) {
+      return "%s: skipped, because %s could then rejoin with other records than the leader's. Wait, or elect without --max-loss."
+          .formatted(election.id(), Words.brokers(decision.brokers()));
+    }
     return "%s: skipped, it may lose more than %s: %s%s"
         .formatted(
             election.id(),

@@ -129,7 +129,7 @@ public final class ElectionOperation extends LeaderOperation {
               .election()
               .losesAtMost(
                   maxLoss.getAsLong(),
-                  Objects.requireNonNull(byId.get(result.election().id())).partition(),
+                  Objects.requireNonNull(byId.get(result.election().id())),
                   copied)) {
         ready.add(result.election());
       } else if (!wait.partitions().contains(result.election().id())) {
