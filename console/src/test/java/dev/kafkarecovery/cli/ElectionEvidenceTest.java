@@ -25,6 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an election says and does where its evidence is incomplete. */
@@ -72,6 +73,27 @@ final class ElectionEvidenceTest {
     assertThat(saved.election().orElseThrow().abandonedFrom()).isEqualTo(8);
     assertThat(incident.produce("--skip-abandoned").status()).isZero();
     assertThat(incident.restored()).isEmpty();
+  }
+
+  /** The broker's log arrives late, as it does over SSH. */
+  @ParameterizedTest
+  @CsvSource({"Loading logs from log dirs [/d], 0", "[BrokerServer id=3] shut down completed, 1"})
+  void a_lossless_election_waits_to_learn_whether_an_emptied_log_is_being_loaded(
+      String lastLine, int elections) {
+    cluster.put(pay().alive(1, "0:10").onDisk(3, 10, "").isr(3));
+    tools.file(
+        "log.sh", "sleep 1; date '+[%%F %%T,000] INFO %s'; exec sleep 60".formatted(lastLine));
+
+    Rig.Run run =
+        elect(
+            "--max-loss",
+            "0",
+            "--salvage-dir",
+            "none",
+            "--broker-log-command",
+            "3=sh " + incident.rig.folder().resolve("log.sh"));
+
+    assertThat(cluster.elections()).as(run.err()).hasSize(elections);
   }
 
   @Test

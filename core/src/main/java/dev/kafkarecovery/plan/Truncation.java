@@ -127,6 +127,18 @@ public final class Truncation {
     return isSkipped(led, own) || keepsEmptyStart(led, own) || mayLoseKeys(led, own);
   }
 
+  /** Whether any disk {@link #staysDifferent stays different} if some live replica leads. */
+  public static boolean anyStaysDifferent(PartitionState partition) {
+    for (int follower : partition.brokers(Replica::onDisk)) {
+      for (int leader : partition.brokers(Replica::online)) {
+        if (staysDifferent(partition, leader, follower)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
   /**
    * Returns the live replicas of which a rule holds if they follow a broker.
    *

@@ -16,6 +16,7 @@ import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.plan.LeaderChoices;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlan;
+import dev.kafkarecovery.plan.Truncation;
 import dev.kafkarecovery.store.FileException;
 import dev.kafkarecovery.text.partitions.JournalText;
 import java.util.HashMap;
@@ -81,10 +82,11 @@ public record ElectionBasis(
       throws InterruptedException {
     Collector collector = sources.collector();
     // A pod starts by itself, so its verdict can call for a hold before any election.
-    Reading reading =
-        wanted == Reading.AT_ONCE && !collector.evidence().pods().isEmpty()
-            ? Reading.UNATTENDED
-            : wanted;
+    // A disk that would stay different is harmless only if its broker is not starting.
+    boolean needsVerdicts =
+        !collector.evidence().pods().isEmpty()
+            || seen.partitions().stream().anyMatch(Truncation::anyStaysDifferent);
+    Reading reading = wanted == Reading.AT_ONCE && needsVerdicts ? Reading.UNATTENDED : wanted;
     ClusterSnapshot snapshot = context.log().lastSeen().withLastSeen(seen, targets);
     collector.take(snapshot);
     // Without files or an earlier election, a check finds nothing that an election could harm.
