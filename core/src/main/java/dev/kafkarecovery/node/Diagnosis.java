@@ -99,6 +99,16 @@ public record Diagnosis(
         remedy.map(known -> known.withAfter(known.after().without(settled))));
   }
 
+  /**
+   * Returns the verdict for a process that is found on this disk, which must have been read. A
+   * fault hides what a repaired start would do, and nothing shows that the remedy was run, so both
+   * count.
+   */
+  StartVerdict ifStarted() {
+    StartVerdict asItIs = verdict.orElseThrow();
+    return remedy.map(known -> known.after().with(asItIs.warnings().risks())).orElse(asItIs);
+  }
+
   boolean allowsStart() {
     return faults.isEmpty() && verdict.filter(StartVerdict::startable).isPresent();
   }

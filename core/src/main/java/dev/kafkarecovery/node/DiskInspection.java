@@ -4,7 +4,6 @@ import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.MetadataGap;
-import dev.kafkarecovery.cluster.Remedy;
 import dev.kafkarecovery.cluster.StartFault;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
@@ -272,7 +271,7 @@ final class DiskInspection {
       if (disk.servedSinceListed()) {
         return Diagnosis.ofRunning(log.faults()).with(judged.onceStarted());
       }
-      found.remedy().map(Remedy::after).or(found::verdict).ifPresent(verdict -> judged = verdict);
+      judged = found.ifStarted();
       return found;
     } finally {
       cluster.ifPresent(Cluster::close);

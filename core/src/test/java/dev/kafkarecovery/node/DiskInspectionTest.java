@@ -41,6 +41,7 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class DiskInspectionTest {
@@ -176,6 +177,37 @@ final class DiskInspectionTest {
     assertThat(verdict.unsaved())
         .map(LogTail::from, LogTail::to)
         .containsExactly(tuple(100L, 120L));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, false", "false, false", "false, true"})
+  void a_remedy_that_was_not_run_removes_no_risk_of_a_running_broker(
+      boolean loading, boolean faulty, @TempDir Path folder) throws Exception {
+    TopicPartition id = new TopicPartition("orders", 0);
+    FakeCluster cluster =
+        new FakeCluster(Clock.systemUTC())
+            .put(
+                Partitions.partition("orders", 0).alive(2, "0:100 2:300").dead(3).leader(2).isr(2));
+    BrokerDisks disks = BrokerDisks.none();
+    disks.check(FakeCluster.ID);
+    DiskInspection inspection =
+        new DiskInspection(3, disks, supplied -> Optional.of(cluster), new LiveMetadata(disks));
+    DiskFolder disk = new DiskFolder(folder.resolve("disk"), 3, FakeCluster.ID);
+    var unused = disk.log(cluster.state(id)).startAt(150);
+    if (faulty) {
+      Files.writeString(disk.directory.resolve("recovery-point-offset-checkpoint"), "garbage\n");
+    }
+    NodeDisk emptied = LocalDisks.read(3, List.of(disk.directory));
+
+    Diagnosis running = inspection.diagnoseRunning(emptied, FromLog.NOTHING, loading);
+
+    StartVerdict verdict = running.verdict().orElseThrow();
+    assertThat(verdict.warnings().risks())
+        .map(StartRisk::kind, StartRisk::partitions)
+        .containsExactly(tuple(StartRisk.Kind.INCOMPLETE_FOLLOWER, List.of(id)));
+    assertThat(verdict.needsStop()).isTrue();
+    Diagnosis stopped = inspection.diagnose(emptied, FromLog.NOTHING);
+    assertThat(stopped.remedy().orElseThrow().after().harmful()).isFalse();
   }
 
   @Test
