@@ -68,7 +68,7 @@ public final class StartRiskText {
           "Kafka could elect it for %s without all the records, and the other replicas would truncate to its log. Bring %s back first, and let it lead. If that is impossible, save what can be read, and declare %s lost."
               .formatted(partitions, brokers, brokers);
       case INCOMPLETE_FOLLOWER ->
-          "its logs of %s lack records that their leaders have (%s), and it could lead with them later. Move those folders out of the log directory, so that they are copied again."
+          "its logs of %s lack records that their leaders have (%s), and it could lead with them later. Once it is stopped, move those folders out of the log directory, so that they are copied again."
               .formatted(partitions, risk.detail());
       case EMPTIED_AWAITS_LEADER ->
           "its logs of %s were emptied, so it would not copy the earlier records that %s has, and could lead without them later. Let these partitions get a leader first; its verdict then has the repair."
