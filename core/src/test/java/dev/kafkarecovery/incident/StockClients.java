@@ -64,9 +64,12 @@ final class StockClients {
         producer.close(Duration.ZERO);
       }
     }
+    TopicPartition any = partitions.get(0);
     for (String group : namePerCoordinator(all, "__consumer_offsets")) {
       try (var consumer = consumer(Map.of("group.id", group))) {
-        consumer.commitSync(Map.of(partitions.get(0), new OffsetAndMetadata(0)));
+        // A commit before the log start would be a finding of the next check.
+        long start = consumer.beginningOffsets(List.of(any)).get(any);
+        consumer.commitSync(Map.of(any, new OffsetAndMetadata(start)));
       }
     }
     read(first)
