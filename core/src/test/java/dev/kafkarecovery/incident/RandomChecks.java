@@ -180,7 +180,11 @@ final class RandomChecks {
     boolean unknowable = said.lost().isEmpty() && epochsLost(run, logs);
     long surplus = lost + said.abandoned() - gone.size();
     long mayBePurged = said.upperBound().isPresent() ? mayBePurged(seen) : 0;
-    boolean miscounted = surplus < 0 || surplus > mayBePurged || abandoned > said.abandoned();
+    // Records that the in-sync replicas had deleted are no loss, though a stale log still has them.
+    long deletedBefore = startInSync(seen, known, logs);
+    long deleted = gone.stream().filter(entry -> entry.offset() < deletedBefore).count();
+    boolean miscounted =
+        surplus < -deleted || surplus > mayBePurged || abandoned > said.abandoned();
     if (!unknowable && (current > lost || (steady && miscounted))) {
       wrong.add(
           "of the logs of %s, %d offsets are gone (%d current, %d abandoned), not %s"
@@ -194,6 +198,16 @@ final class RandomChecks {
         wrong.add("nobody said that broker %d can have more than %s".formatted(broker, known));
       }
     }
+  }
+
+  /** Returns the lowest log start of the known in-sync replicas, or 0 if none is known. */
+  private static long startInSync(
+      PartitionState seen, Set<Integer> known, Map<Integer, DiskLog> logs) {
+    return seen.lastInSync().stream()
+        .filter(broker -> known.contains(broker) && logs.containsKey(broker))
+        .mapToLong(broker -> logs.get(broker).start())
+        .min()
+        .orElse(0);
   }
 
   /** Returns the most offsets of which a disk does not show whether they were purged. */
