@@ -172,6 +172,9 @@ final class RandomChecks {
     // A follower that Kafka keeps out of the ISR has yet to truncate.
     gone.removeAll(
         entries(steady ? run.after.get(seen.id()).isr() : run.up, run.logsAfter.get(seen.id())));
+    // Records that the owner has deleted are no loss, though a stale log still has them.
+    long deletedBefore = deletedBefore(seen, known, leader, logs);
+    gone.removeIf(entry -> entry.offset() < deletedBefore);
     Set<Entry> newest = entries(newest(known, Set.of(), logs), logs);
     long start = newest.stream().mapToLong(Entry::offset).min().orElse(0);
     long current = gone.stream().filter(newest::contains).count();
@@ -180,11 +183,7 @@ final class RandomChecks {
     boolean unknowable = said.lost().isEmpty() && epochsLost(run, logs);
     long surplus = lost + said.abandoned() - gone.size();
     long mayBePurged = said.upperBound().isPresent() ? mayBePurged(seen) : 0;
-    // Records that the in-sync replicas had deleted are no loss, though a stale log still has them.
-    long deletedBefore = startInSync(seen, known, logs);
-    long deleted = gone.stream().filter(entry -> entry.offset() < deletedBefore).count();
-    boolean miscounted =
-        surplus < -deleted || surplus > mayBePurged || abandoned > said.abandoned();
+    boolean miscounted = surplus < 0 || surplus > mayBePurged || abandoned > said.abandoned();
     if (!unknowable && (current > lost || (steady && miscounted))) {
       wrong.add(
           "of the logs of %s, %d offsets are gone (%d current, %d abandoned), not %s"
@@ -200,14 +199,23 @@ final class RandomChecks {
     }
   }
 
-  /** Returns the lowest log start of the known in-sync replicas, or 0 if none is known. */
-  private static long startInSync(
-      PartitionState seen, Set<Integer> known, Map<Integer, DiskLog> logs) {
-    return seen.lastInSync().stream()
-        .filter(broker -> known.contains(broker) && logs.containsKey(broker))
-        .mapToLong(broker -> logs.get(broker).start())
-        .min()
-        .orElse(0);
+  /**
+   * Returns the offset before which both the elected log and the known in-sync replicas have
+   * deleted their records. A damaged log does not show that its first records were deleted.
+   */
+  private static long deletedBefore(
+      PartitionState seen, Set<Integer> known, int leader, Map<Integer, DiskLog> logs) {
+    List<Long> starts = new ArrayList<>();
+    for (Replica replica : seen.replicas()) {
+      int broker = replica.broker();
+      if (seen.wasInSync(broker) && known.contains(broker) && logs.containsKey(broker)) {
+        starts.add(replica.state() == State.ON_DISK_DAMAGED ? 0 : logs.get(broker).start());
+      }
+    }
+    if (starts.isEmpty() || !logs.containsKey(leader)) {
+      return 0;
+    }
+    return Math.min(Collections.min(starts), logs.get(leader).start());
   }
 
   /** Returns the most offsets of which a disk does not show whether they were purged. */
