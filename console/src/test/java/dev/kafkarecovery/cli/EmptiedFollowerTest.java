@@ -7,6 +7,7 @@ import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.fake.Partitions;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,8 +32,9 @@ final class EmptiedFollowerTest {
     rig.cluster.logs((id, broker, offset, bytes) -> {
       fetchesFromFollower += broker == 2 ? 1 : 0;
       long start = broker == 2 ? followerStart : 0;
-      return Observed.known(
-          new LogChunk(RestoreRig.plain(2, Math.max(start, offset), "a").buffer(), start, 40));
+      ByteBuffer batches =
+          offset < start ? ByteBuffer.allocate(0) : RestoreRig.plain(2, offset, "a").buffer();
+      return Observed.known(new LogChunk(batches, start, 40));
     });
   }
 
@@ -263,6 +265,64 @@ final class EmptiedFollowerTest {
     }
 
     follow(20, -1);
+
+    assertThat(rig.tools.findings()).contains("REPLICAS_FLAWED");
+  }
+
+  /** Makes broker 2 begin at offset 0 again, with batches of epoch 0 up to this offset. */
+  private void serveOldRecordsUntil(long end) {
+    rig.cluster.logs((id, broker, offset, bytes) -> {
+      int epoch = offset < (broker == 2 ? end : 10) ? 0 : 2;
+      return Observed.known(new LogChunk(RestoreRig.plain(epoch, offset, "a").buffer(), 0, 40));
+    });
+  }
+
+  private void rejoin(int leader, long oldEnd) {
+    serveOldRecordsUntil(oldEnd);
+    rig.cluster.put(
+        partition("pay", 0)
+            .alive(1, "0:10 2:40")
+            .alive(2, "0:%d 2:40".formatted(oldEnd))
+            .leader(leader)
+            .isr(1, 2)
+            .passedOn(leader));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 20, true", "2, 20, true", "1, 15, true", "1, 10, false", "2, 10, false"})
+  void it_is_named_if_a_kill_undid_the_purge_and_it_kept_those_records(
+      int leader, long oldEnd, boolean named) {
+    electBesideItsDisk();
+
+    rejoin(leader, oldEnd);
+
+    assertThat(rig.tools.findings().contains("REPLICAS_FLAWED")).isEqualTo(named);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"15, true", "21, false"})
+  void it_is_named_until_the_last_of_the_purged_records_is_deleted(long start, boolean named) {
+    electBesideItsDisk();
+    rejoin(1, 20);
+    rig.tools.verb("check");
+
+    rig.cluster.logs((id, broker, offset, bytes) -> {
+      long first = Math.max(start, offset);
+      int epoch = broker == 2 && first < 20 ? 0 : 2;
+      return Observed.known(new LogChunk(RestoreRig.plain(epoch, first, "a").buffer(), start, 40));
+    });
+
+    assertThat(rig.tools.findings().contains("REPLICAS_FLAWED")).isEqualTo(named);
+  }
+
+  @Test
+  void a_leader_that_kept_purged_records_is_compared_once_the_other_replica_returns() {
+    electBesideItsDisk();
+    serveOldRecordsUntil(20);
+    rig.cluster.put(partition("pay", 0).dead(1).alive(2, "0:20 2:40").leader(2).isr(2).passedOn(2));
+    rig.tools.verb("check");
+
+    rejoin(2, 20);
 
     assertThat(rig.tools.findings()).contains("REPLICAS_FLAWED");
   }

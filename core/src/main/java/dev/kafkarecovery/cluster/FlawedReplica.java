@@ -114,7 +114,15 @@ public record FlawedReplica(
     Optional<Batches> wrong = decided.wrong(leader, follower);
     boolean ofLeader =
         wrong.map(leader::equals).orElse(led.get(last).epoch() < ofFollower.get(last).epoch());
-    EpochRange own = (ofLeader ? led : ofFollower).get(0);
+    List<EpochRange> differing = ofLeader ? led : ofFollower;
+    EpochRange own = differing.get(0);
+    // The flaw must outlast the deletion of its first batch.
+    long to = own.to();
+    for (EpochRange run : differing) {
+      if (run.epoch() == own.epoch()) {
+        to = Math.max(to, run.to());
+      }
+    }
     return Optional.of(
         new FlawedReplica(
             id,
@@ -123,7 +131,7 @@ public record FlawedReplica(
             ofLeader ? ReplicaLog.NO_EPOCH : leaderEpoch,
             /* compacted= */ false,
             own.from(),
-            own.to(),
+            to,
             OptionalInt.of(own.epoch()),
             wrong.isPresent() ? Optional.empty() : Optional.of(true)));
   }

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.ledger;
 
 import dev.kafkarecovery.cluster.DecidedRecords;
+import dev.kafkarecovery.cluster.EmptiedLog;
 import dev.kafkarecovery.cluster.EpochEnd;
 import dev.kafkarecovery.cluster.EpochRange;
 import dev.kafkarecovery.cluster.LeaderLog;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
@@ -78,6 +80,23 @@ public record LeaderQuestion(
       log.epochs().values().forEach(end -> offsets.add(end.endOffset()));
     }
     offsets.removeIf(offset -> offset < log.startOffset() || offset >= log.endOffset());
+    return offsets;
+  }
+
+  /**
+   * Returns the offsets at which an emptied log may differ from the other replicas. A kill can undo
+   * a purge but not the removal of its epochs, so the records are back, and none is truncated.
+   */
+  public Set<Long> doubtfulOffsets(LeaderLog log, EmptiedLog emptied) {
+    Set<Long> offsets = new TreeSet<>(Set.of(emptied.end() - 1));
+    Optional<EpochRange> elected = decided.chosen().newest();
+    if (elected.isPresent()) {
+      offsets.add(elected.get().to() - 1);
+      offsets.add(elected.get().to());
+    }
+    log.epochs().values().forEach(end -> offsets.add(end.endOffset()));
+    long until = Math.min(emptied.end(), log.endOffset());
+    offsets.removeIf(offset -> offset < log.startOffset() || offset >= until);
     return offsets;
   }
 }

@@ -258,9 +258,12 @@ public record LedgerUpdate(RecoveryContext context) {
       if (!partition.replicas().contains(earlier.broker())) {
         // A log that was moved away can pass nothing on from now.
         left.add(new IncidentEvent.Emptied(earlier, /* left= */ true));
-      } else if (following.contains(earlier.broker())
-          && !followers.compareStart(partition, log, earlier, diverged::add)) {
-        following.remove(Integer.valueOf(earlier.broker()));
+      } else if (following.contains(earlier.broker())) {
+        if (followers.compareStart(partition, log, earlier, diverged::add)) {
+          doubtful.addAll(question.doubtfulOffsets(log, earlier));
+        } else {
+          following.remove(Integer.valueOf(earlier.broker()));
+        }
       }
     }
     boolean followersRead =
@@ -272,6 +275,12 @@ public record LedgerUpdate(RecoveryContext context) {
             flaw -> diverged.add(history.observations().hints().flawed().bestKnown(flaw)));
     boolean leaderDiverged =
         diverged.stream().anyMatch(flaw -> flaw.broker() == partition.leader());
+    boolean leaderWasEmptied = emptied.stream().anyMatch(was -> was.broker() == partition.leader());
+    if (leaderWasEmptied && !partition.down().isEmpty()) {
+      // Only a replica that is down may have what this leader lacks, so a later check compares
+      // them.
+      following.remove(Integer.valueOf(partition.leader()));
+    }
     // Replacing this leader would bring nothing back, so its answer is final.
     for (EmptiedLog earlier : emptied) {
       EmptiedLog led =
