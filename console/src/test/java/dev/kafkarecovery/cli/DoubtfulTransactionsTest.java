@@ -80,20 +80,32 @@ final class DoubtfulTransactionsTest extends RestoreFixture {
 
   @ParameterizedTest
   @CsvSource({
-    "CompleteCommit, 4, 900, true",
-    "CompleteAbort, 4, 900, false",
-    "CompleteAbort, 3, 900, true",
-    "CompleteAbort, 4, 1100, true",
-    "CompleteAbort, 5, 900, true"
+    "CompleteCommit, 4, 900",
+    "CompleteAbort, 4, 900",
+    "CompleteAbort, 3, 900",
+    "CompleteAbort, 4, 1100",
+    "CompleteAbort, 5, 900"
   })
-  void a_hanging_transaction_stays_in_doubt_whoever_ends_it_unless_it_was_aborted(
-      String state, int epoch, long startedMs, boolean inDoubt) {
+  void a_hanging_transaction_stays_in_doubt_whatever_its_timestamps_and_whoever_ends_it(
+      String state, int epoch, long startedMs) {
     returnWithoutLoss();
     hang(state, epoch, startedMs);
     verb("check");
     incident.rig.cluster.repairs().open.clear();
 
-    assertThat(topicsInDoubt()).isEqualTo(inDoubt ? List.of("pay") : List.of());
+    assertThat(topicsInDoubt()).containsExactly("pay");
+  }
+
+  @Test
+  void a_transaction_that_no_coordinator_lists_stays_in_doubt_after_its_abort() {
+    incident.rig.cluster.put(pay().alive(1, "0:10").leader(1).isr(1));
+    OpenTransaction unlisted =
+        new OpenTransaction(PAY, 7, 3, 0, 8, 1, 1_000, Observed.known(Optional.empty()));
+    incident.rig.cluster.repairs().open.add(unlisted);
+    verb("check");
+    incident.rig.cluster.repairs().open.clear();
+
+    assertThat(topicsInDoubt()).containsExactly("pay");
   }
 
   @ParameterizedTest
@@ -104,6 +116,15 @@ final class DoubtfulTransactionsTest extends RestoreFixture {
     hang("Ongoing", epoch, startedMs);
 
     assertThat(topicsInDoubt()).isEqualTo(inDoubt ? List.of("pay") : List.of());
+  }
+
+  @Test
+  void an_ongoing_transaction_is_in_doubt_if_an_election_has_truncated_its_partition() {
+    incident.rig.cluster.put(pay().alive(1, "0:10").onDisk(3, "0:11").isr(3));
+    verb("elect --all-offline-partitions --yes --salvage-dir none");
+    hang("Ongoing", 3, 900);
+
+    assertThat(topicsInDoubt()).containsExactly("pay");
   }
 
   private void electCoordinator(int endOfStates) {
@@ -117,13 +138,20 @@ final class DoubtfulTransactionsTest extends RestoreFixture {
   }
 
   @ParameterizedTest
-  @CsvSource({"120, true", "5, false"})
-  void a_transaction_that_began_after_its_last_record_is_in_doubt_once_it_lingers_after_an_outage(
-      int ageSeconds, boolean inDoubt) {
+  @CsvSource({
+    "120, -1, false, true",
+    "120, 60000, true, true",
+    "120, 60000, false, false",
+    "5, -1, true, false"
+  })
+  void a_transaction_that_lingers_after_an_outage_is_in_doubt_if_it_may_be_a_later_one(
+      int ageSeconds, long aheadMs, boolean skipsMarkers, boolean inDoubt) {
+    incident.rig.cluster.repairs().skipsMarkers = skipsMarkers;
+    incident.rig.cluster.repairs().transactional.add(PAY);
     returnWithoutLoss();
     long now = RestoreRig.WRITTEN_MS + Duration.ofHours(1).toMillis();
     long startedMs = now - Duration.ofSeconds(ageSeconds).toMillis();
-    hang(coordinated("Ongoing", 3, startedMs), 8, 3, 1, startedMs - 1);
+    hang(coordinated("Ongoing", 3, startedMs), 8, 3, 1, startedMs + aheadMs);
 
     assertThat(topicsInDoubt()).isEqualTo(inDoubt ? List.of("pay") : List.of());
   }
@@ -477,9 +505,8 @@ final class DoubtfulTransactionsTest extends RestoreFixture {
   }
 
   @ParameterizedTest
-  @CsvSource({"CompleteCommit, a", "CompleteAbort, ''"})
-  void the_abort_of_a_doubtful_transaction_does_not_decide_its_saved_records(
-      String state, String restored) {
+  @ValueSource(strings = {"CompleteCommit", "CompleteAbort"})
+  void the_abort_of_a_doubtful_transaction_does_not_decide_its_saved_records(String state) {
     incident.lose(transactional(0, 10, 7, "a"));
     hang(state, 4, 900);
     verb("repair transactions --yes");
@@ -487,7 +514,7 @@ final class DoubtfulTransactionsTest extends RestoreFixture {
 
     verb("restore @saved --with-open-transactions --yes");
 
-    assertThat(incident.restored()).isEqualTo(restored);
+    assertThat(incident.restored()).isEqualTo("a");
   }
 
   @ParameterizedTest

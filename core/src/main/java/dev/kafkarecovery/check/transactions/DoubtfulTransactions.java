@@ -92,30 +92,36 @@ public record DoubtfulTransactions(
   }
 
   /**
-   * A coordinator keeps only a producer's last transaction. That is a later one if its epoch is
-   * newer, and may be if it began after the last record: clients before Kafka 4.0 keep their epoch.
+   * A coordinator keeps only a producer's last transaction, and clients before Kafka 4.0 keep their
+   * epoch, so that may be a later one. A record's timestamp is the producer's choice: it can raise
+   * that doubt, but not rule it out.
    */
   private boolean mayBeCommitted(BlockingTransaction transaction) {
     OpenTransaction open = transaction.open();
+    if (transaction.hanging()) {
+      return true;
+    }
     if (open.coordinated().isEmpty()) {
-      return transaction.hanging();
+      return transaction.verdict() == BlockingTransaction.Verdict.UNLISTED && transaction.blocks();
     }
     Coordinated last = open.coordinated().get();
-    boolean begunLater = last.startedMs() > open.lastWriteMs();
-    boolean outdated = coordinatorSetBack(last.transactionalId(), health, incident);
-    if (transaction.hanging()) {
-      boolean aborted =
-          last.state().equals("CompleteAbort") && last.producerEpoch() == open.producerEpoch() + 1;
-      return !aborted || begunLater || outdated;
-    }
     if (!last.ongoing()) {
       return false;
     }
-    // Timestamps are the producer's, so a transaction that is just running can look begun later.
     boolean longAfterOutage =
         transaction.age() != BlockingTransaction.Age.NEW && incident.hadLeaderSince(open.id());
     boolean lingers = transaction.blocks() || longAfterOutage;
-    return last.producerEpoch() > open.producerEpoch() || (lingers && (begunLater || outdated));
+    boolean mayBeAnother =
+        last.startedMs() > open.lastWriteMs()
+            || mayLackMarker(open.id())
+            || coordinatorSetBack(last.transactionalId(), health, incident);
+    return last.producerEpoch() > open.producerEpoch() || (lingers && mayBeAnother);
+  }
+
+  /** Whether a coordinator may have skipped a partition, or an election has truncated it. */
+  private boolean mayLackMarker(TopicPartition id) {
+    return incident.observations().hints().markersUnchecked().contains(id)
+        || setBack(health.partition(id).orElseThrow(), incident);
   }
 
   static boolean coordinatorSetBack(
