@@ -315,16 +315,42 @@ final class EmptiedFollowerTest {
     assertThat(rig.tools.findings().contains("REPLICAS_FLAWED")).isEqualTo(named);
   }
 
+  private void rejoinAndLeadAlone(long oldEnd, int idleEpochs) {
+    serveOldRecordsUntil(oldEnd);
+    rig.cluster.put(
+        partition("pay", 0)
+            .dead(1)
+            .alive(2, "0:%d 2:40".formatted(oldEnd))
+            .leader(2)
+            .isr(2)
+            .passedOn(idleEpochs));
+  }
+
   @Test
   void a_leader_that_kept_purged_records_is_compared_once_the_other_replica_returns() {
-    electBesideItsDisk();
-    serveOldRecordsUntil(20);
-    rig.cluster.put(partition("pay", 0).dead(1).alive(2, "0:20 2:40").leader(2).isr(2).passedOn(2));
+    checkBesideItsDisk(partition("pay", 0).alive(1, "0:10"));
+    rejoinAndLeadAlone(20, 2);
     rig.tools.verb("check");
 
     rejoin(2, 20);
 
     assertThat(rig.tools.findings()).contains("REPLICAS_FLAWED");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"20, false, true", "20, true, true", "10, false, false", "10, true, false"})
+  void the_loss_is_unknown_if_it_leads_alone_with_records_that_an_election_had_dropped(
+      long oldEnd, boolean secondOutage, boolean unknown) {
+    electBesideItsDisk();
+    if (secondOutage) {
+      String log = "0:%d 2:40".formatted(oldEnd);
+      rig.cluster.put(partition("pay", 0).onDisk(1, "0:10 2:40").alive(2, log).isr(1).passedOn(1));
+      rig.tools.verb("check");
+    }
+
+    rejoinAndLeadAlone(oldEnd, 3);
+
+    assertThat(unknownCauses().contains("REPLICA_FLAWED")).isEqualTo(unknown);
   }
 
   @Test

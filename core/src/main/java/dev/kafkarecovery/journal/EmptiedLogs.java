@@ -11,7 +11,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The emptied logs that were read, until a check has compared them with a leader. */
+/**
+ * The emptied logs that were read, until a check has compared them with a leader. A later reading
+ * that begins early ends none, since that log may have its purged records again.
+ */
 final class EmptiedLogs {
   private final Map<TopicPartition, List<EmptiedLog>> open = new HashMap<>();
 
@@ -30,18 +33,9 @@ final class EmptiedLogs {
         // A leader that begins later may have taken this log's start, so that reading stays.
         logs.removeIf(now::covers);
         logs.add(now);
-      } else {
-        logs.removeIf(earlier -> copiedAgain(earlier, log));
       }
     }
     put(reading.id(), logs);
-  }
-
-  /** A new disk or an old copy begins early too, but has nothing that was written since. */
-  private static boolean copiedAgain(EmptiedLog earlier, LogReading log) {
-    return earlier.broker() == log.broker()
-        && log.start() <= earlier.electableFrom()
-        && log.lastEpoch() >= earlier.ledIn();
   }
 
   /** During an outage, the in-sync replicas stand for the next leader. */

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
@@ -19,6 +18,7 @@ import java.util.TreeSet;
  * What the ledger of a partition wants to know of its leader.
  *
  * @param epochs those whose ends decide about the records that were seen
+ * @param elected for each election, the leader epoch before it and the end of the chosen log
  * @param answeredIn the leader epoch in which that is known; empty if something is open
  * @param stopped the brokers whose disks have or may have truncated records, until they follow
  * @param mayBeUnclean whether a list of the unclean elections would settle a count
@@ -27,6 +27,7 @@ public record LeaderQuestion(
     String topicId,
     List<Integer> epochs,
     DecidedRecords decided,
+    List<EpochEnd> elected,
     OptionalInt answeredIn,
     Set<Integer> stopped,
     boolean mayBeUnclean) {
@@ -36,6 +37,7 @@ public record LeaderQuestion(
         topicId,
         List.of(),
         DecidedRecords.NONE,
+        List.of(),
         OptionalInt.empty(),
         Set.of(),
         /* mayBeUnclean= */ false);
@@ -89,10 +91,9 @@ public record LeaderQuestion(
    */
   public Set<Long> doubtfulOffsets(LeaderLog log, EmptiedLog emptied) {
     Set<Long> offsets = new TreeSet<>(Set.of(emptied.end() - 1));
-    Optional<EpochRange> elected = decided.chosen().newest();
-    if (elected.isPresent()) {
-      offsets.add(elected.get().to() - 1);
-      offsets.add(elected.get().to());
+    for (EpochEnd chosen : elected) {
+      offsets.add(chosen.endOffset() - 1);
+      offsets.add(chosen.endOffset());
     }
     log.epochs().values().forEach(end -> offsets.add(end.endOffset()));
     long until = Math.min(emptied.end(), log.endOffset());

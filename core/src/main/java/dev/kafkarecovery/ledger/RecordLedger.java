@@ -1,6 +1,7 @@
 package dev.kafkarecovery.ledger;
 
 import dev.kafkarecovery.cluster.DecidedRecords;
+import dev.kafkarecovery.cluster.EpochEnd;
 import dev.kafkarecovery.cluster.EpochRange;
 import dev.kafkarecovery.cluster.EpochTree;
 import dev.kafkarecovery.cluster.LogTail;
@@ -619,7 +620,7 @@ public final class RecordLedger {
     OffsetSet chosen = OffsetSet.EMPTY;
     int chosenIn = ReplicaLog.NO_EPOCH;
     for (OfflinePeriod period : periods) {
-      if (period.endedByUs() || period.kind() == LeaderChange.Kind.ELECTED_BY_OTHERS) {
+      if (endedByElection(period)) {
         chosen =
             period
                 .elected
@@ -629,6 +630,20 @@ public final class RecordLedger {
       }
     }
     return new DecidedRecords(chosen, chosenIn, dropped());
+  }
+
+  private List<EpochEnd> electedEnds() {
+    List<EpochEnd> ends = new ArrayList<>();
+    for (OfflinePeriod period : periods) {
+      if (endedByElection(period)) {
+        period.elected.ifPresent(log -> ends.add(new EpochEnd(period.epoch, log.end())));
+      }
+    }
+    return List.copyOf(ends);
+  }
+
+  private static boolean endedByElection(OfflinePeriod period) {
+    return period.endedByUs() || period.kind() == LeaderChange.Kind.ELECTED_BY_OTHERS;
   }
 
   private boolean answered() {
@@ -662,6 +677,7 @@ public final class RecordLedger {
             observations.get(observations.size() - 1).topicId(),
             List.copyOf(epochs),
             decided(),
+            electedEnds(),
             answered() ? answeredIn : OptionalInt.empty(),
             Set.copyOf(stopped),
             mayBeUnclean && periods.stream().anyMatch(period -> !period.electionsListed)));

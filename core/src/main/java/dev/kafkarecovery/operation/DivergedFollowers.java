@@ -4,6 +4,7 @@ import dev.kafkarecovery.cluster.BatchFetcher;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.DecidedRecords;
 import dev.kafkarecovery.cluster.EmptiedLog;
+import dev.kafkarecovery.cluster.EpochEnd;
 import dev.kafkarecovery.cluster.EpochRange;
 import dev.kafkarecovery.cluster.FlawedReplica;
 import dev.kafkarecovery.cluster.LeaderLog;
@@ -130,6 +131,36 @@ final class DivergedFollowers {
         .skipped(follower, start.get(), partition.leaderEpoch())
         .ifPresent(found);
     return true;
+  }
+
+  /**
+   * Returns the flaw of a leader whose log was once empty, if it has older records behind the end
+   * of an elected log. Blocks.
+   */
+  Optional<FlawedReplica> keptPurged(
+      PartitionHealth partition, LeaderLog led, EmptiedLog emptied, List<EpochEnd> elected)
+      throws InterruptedException {
+    for (EpochEnd chosen : elected) {
+      long from = Math.max(chosen.endOffset(), led.startOffset());
+      if (from >= emptied.end()) {
+        continue;
+      }
+      for (EpochRange batch : batchAt(partition, partition.leader(), from).orElse(List.of())) {
+        if (batch.epoch() >= 0 && batch.epoch() <= chosen.epoch()) {
+          return Optional.of(
+              new FlawedReplica(
+                  partition.id(),
+                  partition.topicId(),
+                  partition.leader(),
+                  ReplicaLog.NO_EPOCH,
+                  /* compacted= */ false,
+                  from,
+                  emptied.end(),
+                  OptionalInt.of(batch.epoch())));
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   private static Optional<FlawedReplica> flaw(

@@ -275,17 +275,20 @@ public record LedgerUpdate(RecoveryContext context) {
             flaw -> diverged.add(history.observations().hints().flawed().bestKnown(flaw)));
     boolean leaderDiverged =
         diverged.stream().anyMatch(flaw -> flaw.broker() == partition.leader());
-    boolean leaderWasEmptied = emptied.stream().anyMatch(was -> was.broker() == partition.leader());
-    if (leaderWasEmptied && !partition.down().isEmpty()) {
-      // Only a replica that is down may have what this leader lacks, so a later check compares
-      // them.
-      following.remove(Integer.valueOf(partition.leader()));
-    }
     // Replacing this leader would bring nothing back, so its answer is final.
     for (EmptiedLog earlier : emptied) {
       EmptiedLog led =
           electedUncleanly(history, earlier) ? earlier.afterUncleanElection() : earlier;
       led.passedOn(partition, log.startOffset()).ifPresent(diverged::add);
+      if (earlier.broker() == partition.leader() && !leaderDiverged) {
+        Optional<FlawedReplica> kept =
+            followers.keptPurged(partition, log, earlier, question.elected());
+        kept.ifPresent(diverged::add);
+        if (kept.isEmpty() && !partition.down().isEmpty()) {
+          // A replica that is down may have what this leader lacks, so a later check compares them.
+          following.remove(Integer.valueOf(partition.leader()));
+        }
+      }
     }
     List<IncidentEvent> news = new ArrayList<>();
     for (FlawedReplica flaw : diverged) {

@@ -9,11 +9,12 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.ledger.PartitionReading;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class EmptiedLogsTest {
   @ParameterizedTest
-  @CsvSource({"'', 1", "0:10, 1", "0:10 2:40, 0"})
-  void only_a_log_with_newer_records_was_copied_again(String later, int readings) {
+  @ValueSource(strings = {"", "0:10", "0:20 2:40"})
+  void a_reading_stays_although_the_log_begins_early_again(String later) {
     PartitionState first = partition("pay", 0).alive(1, "0:10").onDisk(2, 20, "").isr(2).build();
     PartitionState second = partition("pay", 0).dead(1).alive(2, later).isr(1).build();
     EmptiedLogs logs = new EmptiedLogs();
@@ -21,7 +22,7 @@ final class EmptiedLogsTest {
     logs.take(PartitionReading.ofOffline(first, ElectionSources.NONE).orElseThrow());
     logs.take(PartitionReading.ofOffline(second, ElectionSources.NONE).orElseThrow());
 
-    assertThat(logs.of(first.id())).hasSize(readings);
+    assertThat(logs.of(first.id())).map(EmptiedLog::end).containsExactly(20L);
   }
 
   @ParameterizedTest
