@@ -46,12 +46,15 @@ public final class EpochTree {
     EpochEnd next = ancestor;
     while (next != null && next.epoch() >= 0 && next.epoch() < child) {
       EpochEnd known = parents.get(child);
-      // Compaction can shift the end that a later log shows, so the first one counts.
       if (known == null || known.epoch() < next.epoch()) {
         parents.put(child, next);
         child = next.epoch();
         next = known;
       } else {
+        // Compaction or a failed truncation lets a log show a later end, so the earliest counts.
+        if (known.epoch() == next.epoch() && next.endOffset() < known.endOffset()) {
+          parents.put(child, next);
+        }
         child = known.epoch();
       }
     }

@@ -123,7 +123,8 @@ final class KeptRecords {
     if (leader.flawed().isPresent()) {
       served = served.minusOffsets(flawed);
       flawsOfLeaders.merge(leader.broker(), Offsets.setOf(leader.flawed().get()), OffsetSet::union);
-      missingInside = missingInside.union(kept.atOffsets(leader.holes()));
+      // A leader that failed to truncate has other records there, which no disk has shown.
+      missingInside = missingInside.union(kept.intersect(seen).atOffsets(leader.holes()));
       take(OffsetSet.EMPTY, missingInside, leader.start());
     }
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.ElectionSources;
 import dev.kafkarecovery.cluster.EpochEnd;
+import dev.kafkarecovery.cluster.EpochRange;
 import dev.kafkarecovery.cluster.LogFlaw;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.OffsetSet;
@@ -13,6 +14,7 @@ import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.salvage.KnownRecords;
+import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,6 +78,19 @@ final class RecordLedgerTest {
 
     assertThat(ledger().cut(changes.get(0)).unread())
         .isEqualTo(unknown ? Map.of(1, UnknownLoss.Cause.NOT_COUNTED) : Map.of());
+  }
+
+  @Test
+  void a_leader_that_failed_to_truncate_lacks_the_records_of_the_disk_and_not_its_own() {
+    elect(pay().alive(1, "0:10").onDisk(3, 20, "").isr(3).build(), 1);
+    PartitionState led =
+        pay().alive(3, "0:20 2:40").onDisk(1, "0:10 2:40").leader(3).isr(3).passedOn(2).build();
+    answer(led.leaderEpoch(), 0, Map.of(0, new EpochEnd(0, 20), 2, new EpochEnd(2, 40)));
+    seen.add(
+        PartitionReading.besideLeader(led, ElectionSources.NONE)
+            .withLeaderLacking(List.of(new Offsets(10, 20))));
+
+    assertThat(ledger().dropped().ranges()).containsExactly(new EpochRange(2, 10, 20));
   }
 
   @Test
