@@ -353,6 +353,22 @@ final class EmptiedFollowerTest {
     assertThat(unknownCauses().contains("REPLICA_FLAWED")).isEqualTo(unknown);
   }
 
+  @ParameterizedTest
+  @CsvSource({"20, true", "10, false"})
+  void the_loss_is_unknown_if_a_replica_leads_that_has_copied_its_purged_records(
+      long oldEnd, boolean unknown) {
+    electBesideItsDisk();
+    rig.cluster.logs((id, broker, offset, bytes) -> {
+      int epoch = offset < oldEnd ? 0 : 2;
+      return Observed.known(new LogChunk(RestoreRig.plain(epoch, offset, "a").buffer(), 0, 40));
+    });
+    String log = "0:%d 2:40".formatted(oldEnd);
+    rig.cluster.put(
+        partition("pay", 0).alive(2, log).alive(3, log).leader(3).isr(2, 3).passedOn(3));
+
+    assertThat(unknownCauses().contains("REPLICA_FLAWED")).isEqualTo(unknown);
+  }
+
   @Test
   void it_is_not_read_if_the_leader_has_deleted_the_same_records() {
     elect(pay(20, "2:40"));

@@ -74,6 +74,12 @@ public record EmptiedLog(
         : Optional.empty();
   }
 
+  /** Whether the leader's log is this one, or may have been copied from it. */
+  public boolean mayBeLeadersSource(PartitionHealth partition) {
+    return broker == partition.leader()
+        || mayHaveLed(broker, ledIn, partition.leader(), partition.leaderEpoch());
+  }
+
   /** Whether the leader has changed often enough after an epoch for a broker to have led. */
   public static boolean mayHaveLed(int broker, int afterEpoch, int leader, int leaderEpoch) {
     return leaderEpoch - afterEpoch >= (leader == broker ? 1 : 2);

@@ -123,8 +123,9 @@ final class KeptRecords {
     if (leader.flawed().isPresent()) {
       served = served.minusOffsets(flawed);
       flawsOfLeaders.merge(leader.broker(), Offsets.setOf(leader.flawed().get()), OffsetSet::union);
-      // A leader that failed to truncate has other records there, which no disk has shown.
-      missingInside = missingInside.union(kept.intersect(seen).atOffsets(leader.holes()));
+      // A leader that failed to truncate has other records there, which nobody misses.
+      OffsetSet wanted = seen.union(leader.records(tree));
+      missingInside = missingInside.union(kept.intersect(wanted).atOffsets(leader.holes()));
       take(OffsetSet.EMPTY, missingInside, leader.start());
     }
   }

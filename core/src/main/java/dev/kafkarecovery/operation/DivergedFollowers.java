@@ -134,8 +134,8 @@ final class DivergedFollowers {
   }
 
   /**
-   * Returns the flaw of a leader whose log was once empty, if it has older records behind the end
-   * of an elected log. Blocks.
+   * Returns the flaw of a leader that may have an emptied log's purged records, if it has older
+   * records behind the end of an elected log. Blocks.
    */
   Optional<FlawedReplica> keptPurged(
       PartitionHealth partition, LeaderLog led, EmptiedLog emptied, List<EpochEnd> elected)

@@ -280,13 +280,13 @@ public record LedgerUpdate(RecoveryContext context) {
       EmptiedLog led =
           electedUncleanly(history, earlier) ? earlier.afterUncleanElection() : earlier;
       led.passedOn(partition, log.startOffset()).ifPresent(diverged::add);
-      if (earlier.broker() == partition.leader() && !leaderDiverged) {
+      if (earlier.mayBeLeadersSource(partition) && !leaderDiverged) {
         Optional<FlawedReplica> kept =
             followers.keptPurged(partition, log, earlier, question.elected());
         kept.ifPresent(diverged::add);
         if (kept.isEmpty() && !partition.down().isEmpty()) {
           // A replica that is down may have what this leader lacks, so a later check compares them.
-          following.remove(Integer.valueOf(partition.leader()));
+          following.remove(Integer.valueOf(earlier.broker()));
         }
       }
     }

@@ -94,6 +94,16 @@ final class RecordLedgerTest {
   }
 
   @Test
+  void a_hole_counts_also_where_it_goes_on_behind_the_end_of_the_disk() {
+    PartitionState led = pay().alive(3, "0:40").onDisk(1, "0:15").leader(3).isr(3).build();
+    seen.add(
+        PartitionReading.besideLeader(led, ElectionSources.NONE)
+            .withLeaderLacking(List.of(new Offsets(10, 20))));
+
+    assertThat(ledger().dropped().ranges()).containsExactly(new EpochRange(0, 10, 20));
+  }
+
+  @Test
   void a_leader_that_has_copied_a_compacted_log_changes_nothing() {
     elect(
         pay()
