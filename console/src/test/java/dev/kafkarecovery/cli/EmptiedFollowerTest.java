@@ -369,6 +369,24 @@ final class EmptiedFollowerTest {
     assertThat(unknownCauses().contains("REPLICA_FLAWED")).isEqualTo(unknown);
   }
 
+  @ParameterizedTest
+  @CsvSource({"20, true", "10, false"})
+  void the_loss_is_unknown_if_it_leads_with_more_old_records_than_the_leader_before_it(
+      long oldEnd, boolean unknown) {
+    checkBesideItsDisk(partition("pay", 0).alive(1, "0:10"));
+    rig.cluster.put(partition("pay", 0).alive(1, "0:10 3:40").dead(2).leader(1).isr(1).passedOn(1));
+    rig.tools.verb("check");
+
+    rig.cluster.logs((id, broker, offset, bytes) -> {
+      int epoch = offset < oldEnd ? 0 : 3;
+      return Observed.known(new LogChunk(RestoreRig.plain(epoch, offset, "a").buffer(), 0, 40));
+    });
+    String log = "0:%d 3:40".formatted(oldEnd);
+    rig.cluster.put(partition("pay", 0).dead(1).alive(2, log).leader(2).isr(2).passedOn(3));
+
+    assertThat(unknownCauses().contains("REPLICA_FLAWED")).isEqualTo(unknown);
+  }
+
   @Test
   void it_is_not_read_if_the_leader_has_deleted_the_same_records() {
     elect(pay(20, "2:40"));

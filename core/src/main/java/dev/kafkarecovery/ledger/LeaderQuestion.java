@@ -18,7 +18,7 @@ import java.util.TreeSet;
  * What the ledger of a partition wants to know of its leader.
  *
  * @param epochs those whose ends decide about the records that were seen
- * @param elected for each election, the leader epoch before it and the end of the chosen log
+ * @param elected for each outage, its leader epoch and the end of the log that led afterwards
  * @param answeredIn the leader epoch in which that is known; empty if something is open
  * @param stopped the brokers whose disks have or may have truncated records, until they follow
  * @param mayBeUnclean whether a list of the unclean elections would settle a count

@@ -635,8 +635,13 @@ public final class RecordLedger {
   private List<EpochEnd> electedEnds() {
     List<EpochEnd> ends = new ArrayList<>();
     for (OfflinePeriod period : periods) {
-      if (endedByElection(period)) {
-        period.elected.ifPresent(log -> ends.add(new EpochEnd(period.epoch, log.end())));
+      if (endedByElection(period) && period.elected.isPresent()) {
+        ends.add(new EpochEnd(period.epoch, period.elected.get().end()));
+      } else {
+        period
+            .answer
+            .map(answer -> answer.ends().get(period.epoch))
+            .ifPresent(end -> ends.add(new EpochEnd(period.epoch, end.endOffset())));
       }
     }
     return List.copyOf(ends);
