@@ -18,7 +18,7 @@ import java.util.TreeSet;
  * What the ledger of a partition wants to know of its leader.
  *
  * @param epochs those whose ends decide about the records that were seen
- * @param elected for each outage, its leader epoch and the end of the log that led afterwards
+ * @param outageEnds for each outage, its leader epoch and the end of the log that led afterwards
  * @param answeredIn the leader epoch in which that is known; empty if something is open
  * @param stopped the brokers whose disks have or may have truncated records, until they follow
  * @param mayBeUnclean whether a list of the unclean elections would settle a count
@@ -27,7 +27,7 @@ public record LeaderQuestion(
     String topicId,
     List<Integer> epochs,
     DecidedRecords decided,
-    List<EpochEnd> elected,
+    List<EpochEnd> outageEnds,
     OptionalInt answeredIn,
     Set<Integer> stopped,
     boolean mayBeUnclean) {
@@ -91,9 +91,9 @@ public record LeaderQuestion(
    */
   public Set<Long> doubtfulOffsets(LeaderLog log, EmptiedLog emptied) {
     Set<Long> offsets = new TreeSet<>(Set.of(emptied.end() - 1));
-    for (EpochEnd chosen : elected) {
-      offsets.add(chosen.endOffset() - 1);
-      offsets.add(chosen.endOffset());
+    for (EpochEnd outage : outageEnds) {
+      offsets.add(outage.endOffset() - 1);
+      offsets.add(outage.endOffset());
     }
     log.epochs().values().forEach(end -> offsets.add(end.endOffset()));
     long until = Math.min(emptied.end(), log.endOffset());

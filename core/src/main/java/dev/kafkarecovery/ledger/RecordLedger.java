@@ -632,7 +632,7 @@ public final class RecordLedger {
     return new DecidedRecords(chosen, chosenIn, dropped());
   }
 
-  private List<EpochEnd> electedEnds() {
+  private List<EpochEnd> outageEnds() {
     List<EpochEnd> ends = new ArrayList<>();
     for (OfflinePeriod period : periods) {
       if (endedByElection(period) && period.elected.isPresent()) {
@@ -682,7 +682,7 @@ public final class RecordLedger {
             observations.get(observations.size() - 1).topicId(),
             List.copyOf(epochs),
             decided(),
-            electedEnds(),
+            outageEnds(),
             answered() ? answeredIn : OptionalInt.empty(),
             Set.copyOf(stopped),
             mayBeUnclean && periods.stream().anyMatch(period -> !period.electionsListed)));

@@ -135,18 +135,18 @@ final class DivergedFollowers {
 
   /**
    * Returns the flaw of a leader that may have an emptied log's purged records, if it has older
-   * records behind the end of an elected log. Blocks.
+   * records behind the end of the log that led after an outage. Blocks.
    */
   Optional<FlawedReplica> keptPurged(
-      PartitionHealth partition, LeaderLog led, EmptiedLog emptied, List<EpochEnd> elected)
+      PartitionHealth partition, LeaderLog led, EmptiedLog emptied, List<EpochEnd> outageEnds)
       throws InterruptedException {
-    for (EpochEnd chosen : elected) {
-      long from = Math.max(chosen.endOffset(), led.startOffset());
+    for (EpochEnd outage : outageEnds) {
+      long from = Math.max(outage.endOffset(), led.startOffset());
       if (from >= emptied.end()) {
         continue;
       }
       for (EpochRange batch : batchAt(partition, partition.leader(), from).orElse(List.of())) {
-        if (batch.epoch() >= 0 && batch.epoch() <= chosen.epoch()) {
+        if (batch.epoch() >= 0 && batch.epoch() <= outage.epoch()) {
           return Optional.of(
               new FlawedReplica(
                   partition.id(),

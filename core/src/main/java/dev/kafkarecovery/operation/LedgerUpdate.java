@@ -282,7 +282,7 @@ public record LedgerUpdate(RecoveryContext context) {
       led.passedOn(partition, log.startOffset()).ifPresent(diverged::add);
       if (earlier.mayBeLeadersSource(partition) && !leaderDiverged) {
         Optional<FlawedReplica> kept =
-            followers.keptPurged(partition, log, earlier, question.elected());
+            followers.keptPurged(partition, log, earlier, question.outageEnds());
         kept.ifPresent(diverged::add);
         if (kept.isEmpty() && !partition.down().isEmpty()) {
           // A replica that is down may have what this leader lacks, so a later check compares them.
