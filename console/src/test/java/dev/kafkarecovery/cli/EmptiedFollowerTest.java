@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Broker 2 is live, and has deleted all its records up to offset 20. Its log has no epoch. */
 final class EmptiedFollowerTest {
@@ -385,6 +386,26 @@ final class EmptiedFollowerTest {
     rig.cluster.put(partition("pay", 0).dead(1).alive(2, log).leader(2).isr(2).passedOn(3));
 
     assertThat(unknownCauses().contains("REPLICA_FLAWED")).isEqualTo(unknown);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void a_leader_whose_batch_could_not_be_read_is_asked_again(int onlyReplica) {
+    electBesideItsDisk();
+    rig.cluster.logs(
+        (id, broker, offset, bytes) -> Observed.unknown(Observed.Reason.FAILED, "refused"));
+    rig.cluster.put(
+        partition("pay", 0)
+            .alive(onlyReplica, "0:20 2:40")
+            .leader(onlyReplica)
+            .isr(onlyReplica)
+            .passedOn(3));
+    rig.tools.verb("check");
+
+    rig.cluster.logs((id, broker, offset, bytes) ->
+        Observed.known(new LogChunk(RestoreRig.plain(0, offset, "a").buffer(), 0, 40)));
+
+    assertThat(unknownCauses()).contains("REPLICA_FLAWED");
   }
 
   @Test

@@ -134,20 +134,31 @@ final class DivergedFollowers {
   }
 
   /**
-   * Returns the flaw of a leader that may have an emptied log's purged records, if it has older
-   * records behind the end of the log that led after an outage. Blocks.
+   * Looks for an emptied log's purged records in the leader, and returns whether its batches were
+   * read. Blocks.
+   *
+   * @param found takes the older records that it has behind the end of the log that led after an
+   *     outage
    */
-  Optional<FlawedReplica> keptPurged(
-      PartitionHealth partition, LeaderLog led, EmptiedLog emptied, List<EpochEnd> outageEnds)
+  boolean findPurged(
+      PartitionHealth partition,
+      LeaderLog led,
+      EmptiedLog emptied,
+      List<EpochEnd> outageEnds,
+      Consumer<FlawedReplica> found)
       throws InterruptedException {
     for (EpochEnd outage : outageEnds) {
       long from = Math.max(outage.endOffset(), led.startOffset());
-      if (from >= emptied.end()) {
+      if (from >= Math.min(emptied.end(), led.endOffset())) {
         continue;
       }
-      for (EpochRange batch : batchAt(partition, partition.leader(), from).orElse(List.of())) {
+      Optional<List<EpochRange>> read = batchAt(partition, partition.leader(), from);
+      if (read.isEmpty()) {
+        return false;
+      }
+      for (EpochRange batch : read.get()) {
         if (batch.epoch() >= 0 && batch.epoch() <= outage.epoch()) {
-          return Optional.of(
+          found.accept(
               new FlawedReplica(
                   partition.id(),
                   partition.topicId(),
@@ -157,10 +168,11 @@ final class DivergedFollowers {
                   from,
                   emptied.end(),
                   OptionalInt.of(batch.epoch())));
+          return true;
         }
       }
     }
-    return Optional.empty();
+    return true;
   }
 
   private static Optional<FlawedReplica> flaw(

@@ -275,15 +275,17 @@ public record LedgerUpdate(RecoveryContext context) {
             flaw -> diverged.add(history.observations().hints().flawed().bestKnown(flaw)));
     boolean leaderDiverged =
         diverged.stream().anyMatch(flaw -> flaw.broker() == partition.leader());
+    boolean leaderRead = true;
     // Replacing this leader would bring nothing back, so its answer is final.
     for (EmptiedLog earlier : emptied) {
       EmptiedLog led =
           electedUncleanly(history, earlier) ? earlier.afterUncleanElection() : earlier;
       led.passedOn(partition, log.startOffset()).ifPresent(diverged::add);
       if (earlier.mayBeLeadersSource(partition) && !leaderDiverged) {
-        Optional<FlawedReplica> kept =
-            followers.keptPurged(partition, log, earlier, question.outageEnds());
-        kept.ifPresent(diverged::add);
+        List<FlawedReplica> kept = new ArrayList<>();
+        leaderRead &=
+            followers.findPurged(partition, log, earlier, question.outageEnds(), kept::add);
+        diverged.addAll(kept);
         if (kept.isEmpty() && !partition.down().isEmpty()) {
           // A replica that is down may have what this leader lacks, so a later check compares them.
           following.remove(Integer.valueOf(earlier.broker()));
@@ -296,6 +298,9 @@ public record LedgerUpdate(RecoveryContext context) {
           .noneMatch(flaw::samePlace)) {
         news.add(new IncidentEvent.ReplicaFlawed(flaw, /* ended= */ false));
       }
+    }
+    if (!leaderRead) {
+      return news;
     }
     news.addAll(left);
     LeaderAnswer confirmed = answer.followedBy(following);
