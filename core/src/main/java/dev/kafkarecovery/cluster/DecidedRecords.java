@@ -9,11 +9,13 @@ import java.util.Optional;
  *
  * @param chosen the records of the log that was elected last
  * @param chosenIn the leader epoch before that election, which says nothing about later records
- * @param dropped the records that every replica must have truncated
+ * @param dropped the records that a leader lacks. Every replica must have truncated them, except
+ *     those in {@code missed}
+ * @param missed the records that a leader lacks because its own log is flawed
  */
-public record DecidedRecords(OffsetSet chosen, int chosenIn, OffsetSet dropped) {
+public record DecidedRecords(OffsetSet chosen, int chosenIn, OffsetSet dropped, OffsetSet missed) {
   public static final DecidedRecords NONE =
-      new DecidedRecords(OffsetSet.EMPTY, ReplicaLog.NO_EPOCH, OffsetSet.EMPTY);
+      new DecidedRecords(OffsetSet.EMPTY, ReplicaLog.NO_EPOCH, OffsetSet.EMPTY, OffsetSet.EMPTY);
 
   /** Returns which of two differing logs is wrong; empty if nothing shows that. */
   public Optional<Batches> wrong(Batches one, Batches other) {
@@ -35,6 +37,9 @@ public record DecidedRecords(OffsetSet chosen, int chosenIn, OffsetSet dropped) 
     // The dropped records come last, since a leader that has lost its epochs misreports them.
     if (chosenOver(run, other) != chosenOver(other, run)) {
       return Optional.of(chosenOver(other, run));
+    }
+    if (begins(run, missed) != begins(other, missed)) {
+      return Optional.of(begins(other, missed));
     }
     if (begins(run, dropped) != begins(other, dropped)) {
       return Optional.of(begins(run, dropped));

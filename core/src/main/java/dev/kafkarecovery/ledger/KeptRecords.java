@@ -141,6 +141,11 @@ final class KeptRecords {
     return flawsOfLeaders.values().stream().reduce(OffsetSet.EMPTY, OffsetSet::union);
   }
 
+  /** Returns the records that a full read has found a leader to lack. */
+  OffsetSet inFlaws() {
+    return missingInside.atOffsets(flaws());
+  }
+
   Set<Integer> flawedLeaders(OffsetSet putBack) {
     Set<Integer> brokers = new TreeSet<>();
     flawsOfLeaders.forEach((broker, flaws) -> {

@@ -629,7 +629,7 @@ public final class RecordLedger {
         chosenIn = period.epoch;
       }
     }
-    return new DecidedRecords(chosen, chosenIn, dropped());
+    return new DecidedRecords(chosen, chosenIn, dropped(), leaders.inFlaws());
   }
 
   private List<EpochEnd> outageEnds() {

@@ -33,7 +33,8 @@ final class FlawedReplicaTest {
             6,
             new FlawedReplica.Batches(1, batch(ofLeader)),
             new FlawedReplica.Batches(2, batch(ofFollower)),
-            new DecidedRecords(new OffsetSet(batch(chosen)), 5, new OffsetSet(batch(dropped))));
+            new DecidedRecords(
+                new OffsetSet(batch(chosen)), 5, new OffsetSet(batch(dropped)), OffsetSet.EMPTY));
 
     assertThat(flaw.map(FlawedReplica::broker)).isEqualTo(Optional.ofNullable(flawed));
     assertThat(flaw.flatMap(FlawedReplica::assumed).isPresent()).isEqualTo(assumed);
@@ -71,7 +72,7 @@ final class FlawedReplicaTest {
     OffsetSet chosen = OffsetSet.of(2, 0, 120).union(OffsetSet.of(5, 120, 130));
 
     assertThat(
-            new DecidedRecords(chosen, 5, OffsetSet.EMPTY)
+            new DecidedRecords(chosen, 5, OffsetSet.EMPTY, OffsetSet.EMPTY)
                 .wrong(
                     new FlawedReplica.Batches(1, batch(2)), new FlawedReplica.Batches(2, batch(4))))
         .isEmpty();
@@ -88,7 +89,8 @@ final class FlawedReplicaTest {
             6,
             new FlawedReplica.Batches(1, led),
             new FlawedReplica.Batches(2, List.of(new EpochRange(2, 100, 170))),
-            new DecidedRecords(OffsetSet.of(0, 0, 100), 1, OffsetSet.of(0, 100, 120)));
+            new DecidedRecords(
+                OffsetSet.of(0, 0, 100), 1, OffsetSet.of(0, 100, 120), OffsetSet.EMPTY));
 
     assertThat(flaw.orElseThrow())
         .extracting(FlawedReplica::broker, FlawedReplica::from, FlawedReplica::assumed)

@@ -2,9 +2,11 @@ package dev.kafkarecovery.ledger;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.cluster.DecidedRecords;
 import dev.kafkarecovery.cluster.ElectionSources;
 import dev.kafkarecovery.cluster.EpochEnd;
 import dev.kafkarecovery.cluster.EpochRange;
+import dev.kafkarecovery.cluster.FlawedReplica.Batches;
 import dev.kafkarecovery.cluster.LogFlaw;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.OffsetSet;
@@ -80,8 +82,8 @@ final class RecordLedgerTest {
         .isEqualTo(unknown ? Map.of(1, UnknownLoss.Cause.NOT_COUNTED) : Map.of());
   }
 
-  @Test
-  void a_leader_that_failed_to_truncate_lacks_the_records_of_the_disk_and_not_its_own() {
+  /** Broker 3 leads with records of epoch 0 at offsets 10 to 19, where the disk has epoch 2. */
+  private void verifyLeaderThatFailedToTruncate() {
     elect(pay().alive(1, "0:10").onDisk(3, 20, "").isr(3).build(), 1);
     PartitionState led =
         pay().alive(3, "0:20 2:40").onDisk(1, "0:10 2:40").leader(3).isr(3).passedOn(2).build();
@@ -89,8 +91,26 @@ final class RecordLedgerTest {
     seen.add(
         PartitionReading.besideLeader(led, ElectionSources.NONE)
             .withLeaderLacking(List.of(new Offsets(10, 20))));
+  }
+
+  @Test
+  void a_leader_that_failed_to_truncate_lacks_the_records_of_the_disk_and_not_its_own() {
+    verifyLeaderThatFailedToTruncate();
 
     assertThat(ledger().dropped().ranges()).containsExactly(new EpochRange(2, 10, 20));
+  }
+
+  @Test
+  void a_replica_is_not_wrong_for_having_the_records_that_a_full_read_missed_in_its_leader() {
+    verifyLeaderThatFailedToTruncate();
+    Batches leader = new Batches(3, List.of(new EpochRange(0, 10, 11)));
+    Batches intact = new Batches(1, List.of(new EpochRange(2, 10, 11)));
+
+    DecidedRecords decided =
+        ledger().question(Set.of(), /* mayBeUnclean= */ false).orElseThrow().decided();
+
+    assertThat(decided.wrong(leader, intact)).contains(leader);
+    assertThat(decided.wrong(intact, leader)).contains(leader);
   }
 
   @Test
