@@ -278,6 +278,14 @@ final class EmptiedFollowerTest {
     });
   }
 
+  /** Makes every replica serve epoch 0 up to this offset, and a newer epoch from there on. */
+  private void serveEpochsAround(long oldEnd, int newer) {
+    rig.cluster.logs((id, broker, offset, bytes) -> {
+      int epoch = offset < oldEnd ? 0 : newer;
+      return Observed.known(new LogChunk(RestoreRig.plain(epoch, offset, "a").buffer(), 0, 40));
+    });
+  }
+
   private void rejoin(int leader, long oldEnd) {
     serveOldRecordsUntil(oldEnd);
     rig.cluster.put(
@@ -359,10 +367,7 @@ final class EmptiedFollowerTest {
   void the_loss_is_unknown_if_a_replica_leads_that_has_copied_its_purged_records(
       long oldEnd, boolean unknown) {
     electBesideItsDisk();
-    rig.cluster.logs((id, broker, offset, bytes) -> {
-      int epoch = offset < oldEnd ? 0 : 2;
-      return Observed.known(new LogChunk(RestoreRig.plain(epoch, offset, "a").buffer(), 0, 40));
-    });
+    serveEpochsAround(oldEnd, 2);
     String log = "0:%d 2:40".formatted(oldEnd);
     rig.cluster.put(
         partition("pay", 0).alive(2, log).alive(3, log).leader(3).isr(2, 3).passedOn(3));
@@ -378,10 +383,7 @@ final class EmptiedFollowerTest {
     rig.cluster.put(partition("pay", 0).alive(1, "0:10 3:40").dead(2).leader(1).isr(1).passedOn(1));
     rig.tools.verb("check");
 
-    rig.cluster.logs((id, broker, offset, bytes) -> {
-      int epoch = offset < oldEnd ? 0 : 3;
-      return Observed.known(new LogChunk(RestoreRig.plain(epoch, offset, "a").buffer(), 0, 40));
-    });
+    serveEpochsAround(oldEnd, 3);
     String log = "0:%d 3:40".formatted(oldEnd);
     rig.cluster.put(partition("pay", 0).dead(1).alive(2, log).leader(2).isr(2).passedOn(3));
 
@@ -406,6 +408,20 @@ final class EmptiedFollowerTest {
         Observed.known(new LogChunk(RestoreRig.plain(0, offset, "a").buffer(), 0, 40)));
 
     assertThat(unknownCauses()).contains("REPLICA_FLAWED");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"20, 1, true", "20, 0, false", "10, 1, false"})
+  void the_loss_is_unknown_if_it_has_its_purged_records_again_and_may_have_followed_a_stale_leader(
+      long oldEnd, int changes, boolean unknown) {
+    checkBesideItsDisk(partition("pay", 0).alive(1, "0:10"));
+
+    serveEpochsAround(oldEnd, 3);
+    String log = "0:%d 3:40".formatted(oldEnd);
+    rig.cluster.put(
+        partition("pay", 0).dead(1).alive(2, log).leader(2).isr(2).passedOn(changes - 1));
+
+    assertThat(unknownCauses().contains("EMPTIED_LOG_LED")).isEqualTo(unknown);
   }
 
   @Test

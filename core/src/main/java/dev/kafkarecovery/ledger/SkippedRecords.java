@@ -1,6 +1,7 @@
 package dev.kafkarecovery.ledger;
 
 import dev.kafkarecovery.cluster.EmptiedLog;
+import dev.kafkarecovery.cluster.EpochEnd;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -8,7 +9,8 @@ import java.util.TreeMap;
 
 /**
  * Finds the outages after which an emptied log may have followed a stale leader and then led. Every
- * replica then takes its start, so that no log shows the stale leader's first records.
+ * replica then takes its start, or its purged records if a kill has brought them back, so that no
+ * log may show the stale leader's first records.
  */
 record SkippedRecords(OfflinePeriod period) {
   /** Returns why the loss is unknown, by broker. */
@@ -41,7 +43,18 @@ record SkippedRecords(OfflinePeriod period) {
       return false;
     }
     long start = laterStart(stale, emptied).orElse(stale.start());
-    return stale.start() < start && start <= emptied.end();
+    return (stale.start() < start && start <= emptied.end()) || hasPurgedAgain(stale, emptied);
+  }
+
+  /** Whether the first leader that answered has old records which a stale log lacked. */
+  private boolean hasPurgedAgain(LogReading stale, LogReading emptied) {
+    if (period.answer.isEmpty() || laterStart(stale, emptied).isEmpty()) {
+      return false;
+    }
+    LeaderAnswer answer = period.answer.get();
+    EpochEnd old = answer.ends().get(period.epoch);
+    return old != null
+        && Math.max(stale.end(), answer.start()) < Math.min(old.endOffset(), emptied.end());
   }
 
   /**
