@@ -37,18 +37,22 @@ record SkippedRecords(OfflinePeriod period) {
     return causes;
   }
 
-  /** Whether the partition has since begun after a stale log's start, where an emptied one can. */
+  /** Whether the partition has since looked as it would if the emptied log had led. */
   private boolean mayHaveBeenSkipped(LogReading stale, LogReading emptied) {
     if (period.nextLog(stale.broker()).filter(stale::sameAs).isPresent()) {
       return false;
     }
-    long start = laterStart(stale, emptied).orElse(stale.start());
-    return (stale.start() < start && start <= emptied.end()) || hasPurgedAgain(stale, emptied);
+    Optional<Long> start = laterStart(stale, emptied);
+    if (start.isEmpty()) {
+      return false;
+    }
+    boolean beginsLate = stale.start() < start.get() && start.get() <= emptied.end();
+    return beginsLate || purgedRecordsAreBack(stale, emptied);
   }
 
   /** Whether the first leader that answered has old records which a stale log lacked. */
-  private boolean hasPurgedAgain(LogReading stale, LogReading emptied) {
-    if (period.answer.isEmpty() || laterStart(stale, emptied).isEmpty()) {
+  private boolean purgedRecordsAreBack(LogReading stale, LogReading emptied) {
+    if (period.answer.isEmpty()) {
       return false;
     }
     LeaderAnswer answer = period.answer.get();
