@@ -424,6 +424,36 @@ final class EmptiedFollowerTest {
     assertThat(unknownCauses().contains("EMPTIED_LOG_LED")).isEqualTo(unknown);
   }
 
+  /** Makes broker 1 lead from offset 0, with a newer epoch behind its old records. */
+  private static Partitions backWith(long oldEnd) {
+    String log = oldEnd == 0 ? "3:40" : "0:%d 3:40".formatted(oldEnd);
+    return partition("pay", 0).alive(1, log).leader(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "20, 0, false, false",
+    "20, 0, true, false",
+    "0, 0, false, true",
+    "0, 0, true, true",
+    "10, 0, false, true",
+    "20, 1, false, true"
+  })
+  void it_is_not_named_for_the_records_that_its_leader_had_purged_too(
+      long oldEnd, int changes, boolean checkBetween, boolean named) {
+    rig.cluster.put(partition("pay", 0).onDisk(1, 20, "").onDisk(2, 20, "").isr(1).passedOn(1));
+    rig.tools.verb("check");
+    if (checkBetween) {
+      rig.cluster.put(backWith(oldEnd).onDisk(2, 20, "").isr(1).passedOn(changes - 1));
+      rig.tools.verb("check");
+    }
+
+    rig.cluster.put(backWith(oldEnd).alive(2, 20, "3:40").isr(1, 2).passedOn(changes - 1));
+
+    assertThat(rig.tools.findings().contains("REPLICAS_FLAWED")).isEqualTo(named);
+    assertThat(unknownCauses().contains("REPLICA_FLAWED")).isEqualTo(named);
+  }
+
   @Test
   void it_is_not_read_if_the_leader_has_deleted_the_same_records() {
     elect(pay(20, "2:40"));

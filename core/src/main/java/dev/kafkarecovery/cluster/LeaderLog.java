@@ -19,6 +19,10 @@ public record LeaderLog(
     return new LeaderLog(startOffset, endOffset, epochs, /* epochsLost= */ true);
   }
 
+  public LeaderLog startingAt(long offset) {
+    return new LeaderLog(offset, endOffset, epochs, epochsLost);
+  }
+
   public Optional<EpochEnd> endOf(int epoch) {
     return Optional.ofNullable(epochs.get(epoch));
   }

@@ -61,10 +61,18 @@ final class EmptiedLogs {
   }
 
   void take(LeaderAnswer answer) {
-    List<EmptiedLog> logs = new ArrayList<>(of(answer.id()));
-    logs.removeIf(log -> answer.following().contains(log.broker()) || log.end() <= answer.start());
-    logs.replaceAll(log -> log.ledFrom(answer.start(), answer.leaderEpoch()));
-    put(answer.id(), logs);
+    List<EmptiedLog> logs = of(answer.id());
+    long start = answer.deletedBefore(logs);
+    List<EmptiedLog> left = new ArrayList<>();
+    for (EmptiedLog log : logs) {
+      boolean compared = answer.following().contains(log.broker()) || log.end() <= start;
+      // Only the leader's own reading shows a later check that its first records were purged.
+      boolean showsPurge = log.broker() == answer.leader() && start > answer.start();
+      if (!compared || showsPurge) {
+        left.add(log.ledFrom(start, answer.leaderEpoch()));
+      }
+    }
+    put(answer.id(), left);
   }
 
   void take(IncidentEvent.Emptied event) {

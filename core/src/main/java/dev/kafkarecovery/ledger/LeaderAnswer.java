@@ -1,5 +1,6 @@
 package dev.kafkarecovery.ledger;
 
+import dev.kafkarecovery.cluster.EmptiedLog;
 import dev.kafkarecovery.cluster.EpochEnd;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.util.List;
@@ -26,6 +27,30 @@ public record LeaderAnswer(
   public LeaderAnswer followedBy(List<Integer> brokers) {
     return new LeaderAnswer(
         id, topicId, leaderEpoch, leader, start, ends, List.copyOf(brokers), electionsListed);
+  }
+
+  /**
+   * Returns the offset before which the leader has deleted its records. That is beyond its start if
+   * it was seen emptied in the outage that it has ended, and a kill has brought those records back.
+   *
+   * @param emptied all the partition's emptied logs that are still to be compared
+   */
+  public long deletedBefore(List<EmptiedLog> emptied) {
+    if (emptied.stream().anyMatch(log -> log.ledIn() != leaderEpoch)) {
+      return start;
+    }
+    long deleted = start;
+    for (EmptiedLog log : emptied) {
+      // A broker that returns with an empty disk writes new records at those offsets.
+      boolean hasOldRecords =
+          ends.entrySet().stream()
+              .anyMatch(
+                  end -> end.getKey() < leaderEpoch && end.getValue().endOffset() >= log.end());
+      if (log.broker() == leader && log.ledFrom() >= log.end() && hasOldRecords) {
+        deleted = Math.max(deleted, log.end());
+      }
+    }
+    return deleted;
   }
 
   /** Returns the known epochs of the leader's log, newest first. Its own has no end yet. */

@@ -253,14 +253,15 @@ public record LedgerUpdate(RecoveryContext context) {
     }
     Set<FlawedReplica> diverged = new LinkedHashSet<>();
     List<EmptiedLog> emptied = history.observations().hints().flawed().emptied(partition);
+    LeaderLog undeleted = log.startingAt(answer.deletedBefore(emptied));
     List<IncidentEvent> left = new ArrayList<>();
     for (EmptiedLog earlier : emptied) {
       if (!partition.replicas().contains(earlier.broker())) {
         // A log that was moved away can pass nothing on from now.
         left.add(new IncidentEvent.Emptied(earlier, /* left= */ true));
       } else if (following.contains(earlier.broker())) {
-        if (followers.compareStart(partition, log, earlier, diverged::add)) {
-          doubtful.addAll(question.doubtfulOffsets(log, earlier));
+        if (followers.compareStart(partition, undeleted, earlier, diverged::add)) {
+          doubtful.addAll(question.doubtfulOffsets(undeleted, earlier));
         } else {
           following.remove(Integer.valueOf(earlier.broker()));
         }
