@@ -454,6 +454,22 @@ final class EmptiedFollowerTest {
     assertThat(unknownCauses().contains("REPLICA_FLAWED")).isEqualTo(named);
   }
 
+  @ParameterizedTest
+  @CsvSource({"0, 20, true", "20, 20, true", "20, 0, false"})
+  void it_is_named_if_it_stayed_down_until_a_later_leader_began_earlier(
+      long firstLeaderStart, long start, boolean named) {
+    rig.cluster.put(partition("pay", 0).onDisk(1, 20, "").onDisk(2, 20, "").isr(1).passedOn(1));
+    rig.tools.verb("check");
+    String log = firstLeaderStart == 0 ? "0:20 3:40" : "3:40";
+    rig.cluster.put(
+        partition("pay", 0).alive(1, firstLeaderStart, log).dead(2).leader(1).isr(1).passedOn(-1));
+    assertThat(rig.tools.findings()).doesNotContain("REPLICAS_FLAWED");
+
+    follow(start, 3);
+
+    assertThat(rig.tools.findings().contains("REPLICAS_FLAWED")).isEqualTo(named);
+  }
+
   @Test
   void it_is_not_read_if_the_leader_has_deleted_the_same_records() {
     elect(pay(20, "2:40"));

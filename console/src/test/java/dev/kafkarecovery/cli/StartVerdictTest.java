@@ -397,6 +397,27 @@ final class StartVerdictTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"20, true", "0, false"})
+  void emptied_log_that_was_seen_beside_a_leader_is_named_if_it_starts_without_its_remedy(
+      long start, boolean named) throws IOException {
+    broker
+        .put(partition("orders", 0).alive(2, "2:40").onDisk(3, 20, "").leader(2).isr(2))
+        .startAt(20);
+    assertThat(broker.advice().at("/remedy/verdict").asText()).isEqualTo("SAFE");
+
+    broker.rig.fake.logs((id, from, offset, bytes) -> {
+      long first = from == 3 ? start : 0;
+      return Observed.known(
+          new LogChunk(RestoreRig.plain(2, Math.max(offset, first), "a").buffer(), first, 40));
+    });
+    broker.rig.fake.put(
+        partition("orders", 0).alive(2, "2:40").alive(3, start, "2:40").leader(2).isr(2, 3));
+
+    assertThat(broker.check().get("findings").findValuesAsText("kind").contains("REPLICAS_FLAWED"))
+        .isEqualTo(named);
+  }
+
+  @ParameterizedTest
   @CsvSource({"20, KEEP_DOWN", "30, SAFE"})
   void log_that_was_seen_to_skip_records_stays_down_after_another_outage(long start, String verdict)
       throws IOException {

@@ -65,7 +65,8 @@ final class EmptiedLogs {
     long start = answer.deletedBefore(logs);
     List<EmptiedLog> left = new ArrayList<>();
     for (EmptiedLog log : logs) {
-      boolean compared = answer.following().contains(log.broker()) || log.end() <= start;
+      // A broker that is down may yet follow a later leader, whose log can begin earlier.
+      boolean compared = answer.following().contains(log.broker());
       // Only the leader's own reading shows a later check that its first records were purged.
       boolean showsPurge = log.broker() == answer.leader() && start > answer.start();
       if (!compared || showsPurge) {

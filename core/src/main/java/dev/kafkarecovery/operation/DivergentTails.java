@@ -13,6 +13,7 @@ import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.ledger.LogReading;
 import dev.kafkarecovery.ledger.PartitionReading;
 import dev.kafkarecovery.plan.ExternalElection.Tail;
 import dev.kafkarecovery.plan.Truncation;
@@ -136,8 +137,8 @@ final class DivergentTails {
   }
 
   /**
-   * Returns the readings of what {@link #disks} lists, and of the differing logs with a hole, since
-   * their brokers may start without the remedy.
+   * Returns the readings of what {@link #disks} lists, and of the differing logs that have a hole
+   * or would get one, since their brokers may start without the remedy.
    */
   List<PartitionReading> readings(
       ClusterHealth health,
@@ -153,7 +154,8 @@ final class DivergentTails {
         continue;
       }
       PartitionReading reading = PartitionReading.besideLeader(partition, sources);
-      if (listed.contains(id) || !reading.holesToTest().isEmpty()) {
+      boolean anyEmptied = reading.stopped().stream().anyMatch(LogReading::emptied);
+      if (listed.contains(id) || anyEmptied || !reading.holesToTest().isEmpty()) {
         readings.add(reading);
       }
     }

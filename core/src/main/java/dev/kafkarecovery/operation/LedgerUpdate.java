@@ -287,7 +287,8 @@ public record LedgerUpdate(RecoveryContext context) {
         leaderRead &=
             followers.findPurged(partition, log, earlier, question.outageEnds(), kept::add);
         diverged.addAll(kept);
-        if (kept.isEmpty() && !partition.down().isEmpty()) {
+        boolean hasThoseOffsets = undeleted.startOffset() < earlier.end();
+        if (kept.isEmpty() && hasThoseOffsets && !partition.down().isEmpty()) {
           // A replica that is down may have what this leader lacks, so a later check compares them.
           following.remove(Integer.valueOf(earlier.broker()));
         }
