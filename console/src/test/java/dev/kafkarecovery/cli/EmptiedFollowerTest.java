@@ -471,6 +471,21 @@ final class EmptiedFollowerTest {
   }
 
   @Test
+  void the_loss_is_unknown_if_it_stayed_down_beside_an_undone_purge_and_leads_later() {
+    rig.cluster.put(partition("pay", 0).onDisk(1, 20, "").onDisk(2, 20, "").isr(1).passedOn(1));
+    rig.tools.verb("check");
+    rig.cluster.put(backWith(20).dead(2).isr(1).passedOn(-1));
+    assertThat(unknownCauses()).isEmpty();
+
+    rig.cluster.logs((id, broker, offset, bytes) ->
+        Observed.known(new LogChunk(RestoreRig.plain(5, 20, "a").buffer(), 20, 40)));
+    rig.cluster.put(
+        partition("pay", 0).alive(1, 20, "5:40").alive(2, 20, "5:40").leader(2).isr(1, 2));
+
+    assertThat(unknownCauses()).contains("REPLICA_FLAWED");
+  }
+
+  @Test
   void it_is_not_read_if_the_leader_has_deleted_the_same_records() {
     elect(pay(20, "2:40"));
 

@@ -62,15 +62,17 @@ final class EmptiedLogs {
 
   void take(LeaderAnswer answer) {
     List<EmptiedLog> logs = of(answer.id());
-    long start = answer.deletedBefore(logs);
+    long deleted = answer.deletedBefore(logs);
     List<EmptiedLog> left = new ArrayList<>();
     for (EmptiedLog log : logs) {
       // A broker that is down may yet follow a later leader, whose log can begin earlier.
       boolean compared = answer.following().contains(log.broker());
       // Only the leader's own reading shows a later check that its first records were purged.
-      boolean showsPurge = log.broker() == answer.leader() && start > answer.start();
-      if (!compared || showsPurge) {
-        left.add(log.ledFrom(start, answer.leaderEpoch()));
+      boolean showsPurge = log.broker() == answer.leader() && deleted > answer.start();
+      if (showsPurge) {
+        left.add(log.ledFrom(deleted, answer.leaderEpoch()));
+      } else if (!compared) {
+        left.add(log.ledFrom(answer.start(), answer.leaderEpoch()));
       }
     }
     put(answer.id(), left);
