@@ -193,13 +193,25 @@ final class RandomLogs {
       var epochs = epochs(broker, id);
       long first = epochs.isEmpty() ? Long.MAX_VALUE : epochs.firstKey();
       List<LogBatch> batches = lab.replicaBatches(broker, id.topic(), id.partition());
-      if (!batches.isEmpty() && batches.get(0).baseOffset() >= first) {
-        // A follower that copied a compacted log has its first epoch entry behind the first gap.
-        first = Math.min(first, firstSegment(folder(broker, id).orElseThrow()));
+      Optional<Path> folder = folder(broker, id);
+      // A follower that copied a compacted log has its first epoch entry behind the first gap.
+      // A broker that was killed after a purge serves those records again, without their epochs.
+      if (!batches.isEmpty()
+          && (batches.get(0).baseOffset() >= first || startIsCheckpointed(folder.orElseThrow()))) {
+        first = Math.min(first, firstSegment(folder.orElseThrow()));
       }
-      starts.put(id, Math.max(first, folder(broker, id).map(noted::get).orElse(0L)));
+      starts.put(id, Math.max(first, folder.map(noted::get).orElse(0L)));
     }
     return starts;
+  }
+
+  /** Whether the log start checkpoint is newer than any purge that has moved the first epoch. */
+  private static boolean startIsCheckpointed(Path folder) throws IOException {
+    Path starts = folder.resolveSibling("log-start-offset-checkpoint");
+    Path epochs = folder.resolve("leader-epoch-checkpoint");
+    return Files.exists(starts)
+        && Files.exists(epochs)
+        && Files.getLastModifiedTime(starts).compareTo(Files.getLastModifiedTime(epochs)) > 0;
   }
 
   long checkpointedHighWatermark(int broker, TopicPartition id) {
